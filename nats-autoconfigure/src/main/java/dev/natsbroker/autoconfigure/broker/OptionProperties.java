@@ -139,7 +139,7 @@ record OptionProperties(NatsBrokerProperties released, Map<String, Object> other
         UnaryOperator<String> named =
                 text -> text.replace(position.toString(), NatsBrokerProperties.PREFIX + "." + name);
         Problems problems = new Problems();
-        ReadContext context = new ReadContext(problems, ConfigFiles.onDisk(), structure -> null);
+        ReadContext context = new ReadContext(problems, ConfigFiles.onDisk(), System::getenv, structure -> null);
         try {
             option.read(option.name(), ConfigValue.of(asInAFile(value), position), values, context);
             problems.conclude();

@@ -45,7 +45,7 @@ class EveryKeyTest {
             "authorization .*users: .*; auth_users: .*",
             "leafnodes \\{authorization \\{(user: a|nkey).*",
             "leafnodes .*authorization: \\{user.*",
-            "cluster \\{authorization .*permissions.*",
+            "(cluster|gateway) \\{authorization .*permissions.*",
             "authorization \\{timeout: 3; proxy_required.*",
             "leafnodes .*url: .*; urls: .*"));
 

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class CalloutKeys {
 
     private static final OptionBlock BLOCK = new OptionBlock().failingFast().unknownKeys(entry -> {
-        throw entry.unexpected("Unknown field {key} parsing authorization callout");
+        if (!entry.value().referenced()) {
+            throw entry.unexpected("Unknown field {key} parsing authorization callout");
+        }
     });
     private static final OptionType<List<String>> NAMES = OptionType.STRINGS.inFile(CalloutKeys::names);
 

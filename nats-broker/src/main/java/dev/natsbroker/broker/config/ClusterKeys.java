@@ -60,7 +60,9 @@ public final class ClusterKeys {
     static {
         LOGIN.shorthand(
                         entry -> {
-                            throw entry.error("Cluster authorization does not support tokens");
+                            if (entry.text() != null) {
+                                throw entry.error("Cluster authorization does not support tokens");
+                            }
                         },
                         "token")
                 .withoutProperty();
@@ -70,7 +72,9 @@ public final class ClusterKeys {
                         },
                         "users")
                 .withoutProperty();
-        LOGIN.shorthand(ClusterKeys::deprecatedPermissions, "permissions").withoutProperty();
+        LOGIN.shorthand(ClusterKeys::deprecatedPermissions, "permissions", "default_permission", "default_permissions")
+                .withoutProperty();
+        LOGIN.ignored(OptionType.BOOLEAN, "it applies to clients and leaf nodes only", "proxy_required");
         BLOCK.optional(OptionType.structure(), "permissions")
                 .readBy(ClusterKeys::permissions)
                 .reloadsSilently()
@@ -122,7 +126,11 @@ public final class ClusterKeys {
     }
 
     private static void deprecatedPermissions(ConfigEntry entry) {
-        permissions(entry);
+        // The permissions of the cluster block win, wherever they stand.
+        if (entry.values().get(IMPORTS).equals(SubjectRules.allowAll())
+                && entry.values().get(EXPORTS).equals(SubjectRules.allowAll())) {
+            permissions(entry);
+        }
         String warning = "setting \"permissions\" within cluster authorization block is deprecated";
         entry.problems().invalidUse("authorization", entry.value(), warning);
     }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigLoader {
     private final ConfigFiles files;
+    private final Function<String, @Nullable String> environment;
     private final ConfigParser parser;
     private final MappingCheck mappingCheck;
 
@@ -28,6 +29,7 @@ public final class ConfigLoader {
      */
     public ConfigLoader(ConfigFiles files, Function<String, @Nullable String> environment, MappingCheck mappingCheck) {
         this.files = files;
+        this.environment = environment;
         this.parser = new ConfigParser(files, environment);
         this.mappingCheck = mappingCheck;
     }
@@ -68,6 +70,6 @@ public final class ConfigLoader {
     }
 
     private LoadedConfig read(ConfigDocument document, BrokerOptions base) {
-        return new OptionsReader(document, base, files, mappingCheck).read();
+        return new OptionsReader(document, base, files, environment, mappingCheck).read();
     }
 }

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The options of the {@code gateway} block. */
@@ -51,23 +53,36 @@ public final class GatewayKeys {
             BLOCK.flag("connect_backoff").doc("whether to increase the delay between connection attempts");
     public static final Option<List<GatewayOptions.Remote>> REMOTES = BLOCK.option(
                     OptionType.custom(List.class, GatewayKeys::remotes), List.<GatewayOptions.Remote>of(), "gateways")
-            .doc("other clusters, as a list of `{ name, url }` or `{ name, urls }`; the rest are discovered");
+            .doc(
+                    "other clusters, as a list of `{ name, url (urls) }`; an entry's `tls` replaces `gateway.tls` for dialing; the rest are discovered");
     public static final Option<@Nullable Duration> WRITE_DEADLINE = BLOCK.optional(
                     OptionType.DURATION, "write_deadline")
             .zeroIsDefault()
             .doc("timeout of a write", "as for clients");
 
     static {
-        reject("token", "Gateway authorization does not support tokens");
-        reject("users", "Gateway authorization does not allow multiple users");
+        reject("token", entry -> entry.text() != null, "Gateway authorization does not support tokens");
+        reject("users", entry -> true, "Gateway authorization does not allow multiple users");
+        LOGIN.ignored(OptionType.BOOLEAN, "it applies to clients and leaf nodes only", "proxy_required");
+        LOGIN.ignored(
+                entry -> entry.withoutEffect("gateways have no permissions"),
+                "permissions",
+                "default_permission",
+                "default_permissions");
         BLOCK.ignored(OptionType.LONG, "every known cluster is retried until it responds", "connect_retries");
         BLOCK.ignored(ListenerKeys::ignoreWriteTimeout, "write_timeout");
     }
 
     private GatewayKeys() {}
 
-    private static void reject(String key, String problem) {
-        LOGIN.shorthand(entry -> entry.problems().error(entry.block(), problem), key)
+    private static void reject(String key, Predicate<ConfigEntry> isSet, String problem) {
+        LOGIN.shorthand(
+                        entry -> {
+                            if (isSet.test(entry)) {
+                                entry.problems().error(entry.block(), problem);
+                            }
+                        },
+                        key)
                 .withoutProperty();
     }
 
@@ -78,16 +93,17 @@ public final class GatewayKeys {
     private static GatewayOptions.Remote remote(ConfigEntry entry) {
         String[] name = {""};
         List<ServerUrl> urls = new ArrayList<>();
+        AtomicReference<@Nullable TlsOptions> tls = new AtomicReference<>();
         Map<String, ConfigValue> fields = entry.map("Expected gateway entry to be a map, got {value}");
         fields.forEach((key, value) -> entry.problems().guard(() -> {
             switch (key.toLowerCase(Locale.ROOT)) {
                 case "name" -> name[0] = value.string();
                 case "url" -> urls.add(ListenerKeys.url(entry.at(value), "gateway"));
                 case "urls" -> urls.addAll(ListenerKeys.urls(entry.at(value), "gateway"));
-                case "tls" -> UnsupportedParts.requireOff(key, value, "all gateways use the tls block of this server");
+                case "tls" -> tls.set(UnsupportedParts.isOff(value) ? null : TlsKeys.forServers(entry.at(value)));
                 default -> entry.problems().unknownField(key, value);
             }
         }));
-        return new GatewayOptions.Remote(name[0], urls);
+        return new GatewayOptions.Remote(name[0], urls, tls.get());
     }
 }

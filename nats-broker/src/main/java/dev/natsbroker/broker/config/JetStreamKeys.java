@@ -29,7 +29,7 @@ public final class JetStreamKeys {
             OptionType.DURATION.inFile(entry -> ConfigScalars.parseDuration(entry.value(), entry.string(), ""));
     private static final String LIMITS_RELOADED = "JetStream limits";
 
-    public static final Option<Boolean> ENABLED = BLOCK.flag("enabled")
+    public static final Option<Boolean> ENABLED = BLOCK.flag("enabled", "enable")
             .fixed("JetStream")
             .doc("whether JetStream is enabled", "`true` if anything is set in `jetstream`");
     public static final Option<ExtensionHint> EXTENSION_HINT = BLOCK.option(

@@ -48,6 +48,7 @@ public final class LeafNodeKeys {
                     "whether to stop forwarding interest between leaf node connections: see [interest isolation](../clustering.md#interest-isolation)");
     public static final Option<Duration> RECONNECT = BLOCK.duration(
                     Duration.ofSeconds(1), "reconnect", "reconnect_delay", "reconnect_interval")
+            .zeroIsDefault()
             .range((name, delay) -> delay.isNegative() || delay.isZero()
                     ? name + " of " + delay + " is not positive: use, for example, \"1s\""
                     : null)

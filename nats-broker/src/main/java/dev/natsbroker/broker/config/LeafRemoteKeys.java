@@ -19,12 +19,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of a server that this one connects to as a leaf node. */
 final class LeafRemoteKeys {
 
     static final OptionBlock BLOCK = new OptionBlock();
+
+    private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\{(\\w+)}|(\\w+))");
 
     private static final OptionBlock OF_PROXY = new OptionBlock()
             .expecting("Expected proxy to be a map, got {type}")
@@ -43,11 +48,12 @@ final class LeafRemoteKeys {
     static final Option<List<ServerUrl>> URLS = BLOCK.option(
                     OptionType.custom(List.class, LeafRemoteKeys::urls), List.<ServerUrl>of(), "urls", "url")
             .doc(
-                    "URLs of the hub, tried in turn, or one as `url`. The default port is 7422; `ws://` and `wss://` connect to its [WebSocket port](#websocket)");
+                    "one or more URLs of the hub, tried in turn. The default port is 7422; `ws://` and `wss://` connect to its [WebSocket port](#websocket)");
     static final Option<@Nullable String> ACCOUNT =
             BLOCK.text("account", "local").doc("local account of the connection", "the default account");
-    static final Option<@Nullable Path> CREDENTIALS =
-            BLOCK.optional(OptionType.PATH, "credentials", "creds").doc("file with a user JWT and seed");
+    static final Option<@Nullable Path> CREDENTIALS = BLOCK.optional(
+                    OptionType.PATH.inFile(LeafRemoteKeys::expandedPath), "credentials", "creds")
+            .doc("file with a user JWT and seed; expands `~` and `$NAME`");
     static final Option<@Nullable String> SEED = BLOCK.optional(
                     OptionType.TEXT.inFile(LeafRemoteKeys::seed), "nkey", "seed")
             .doc("NKey seed to log in with");
@@ -83,8 +89,13 @@ final class LeafRemoteKeys {
             .doc("`{ url, username, password, timeout }` of an [HTTP proxy](../clustering.md#http-proxy)");
 
     static {
-        ignore("the connection is compressed with S2, as compression says", "ws_compress", "ws_compression");
-        ignore("frames to the hub are always masked", "ws_no_masking");
+        ignore(
+                "the connection is compressed with S2, as compression says",
+                "ws_compress",
+                "ws_compression",
+                "websocket_compress",
+                "websocket_compression");
+        ignore("frames to the hub are always masked", "ws_no_masking", "websocket_no_masking");
         ignore(
                 "streams keep their leader when its connection to the hub is lost",
                 "jetstream_cluster_migrate",
@@ -136,10 +147,24 @@ final class LeafRemoteKeys {
     private static List<ServerUrl> urls(ConfigEntry entry) {
         List<ServerUrl> urls = new ArrayList<>(entry.values().get(URLS));
         urls.addAll(
-                entry.key().equalsIgnoreCase("url")
+                entry.value().arrayOrNull() == null
                         ? List.of(ListenerKeys.url(entry, "leafnode"))
                         : ListenerKeys.urls(entry, "leafnode"));
         return urls.stream().map(ServerUrl::withLeafNodePort).toList();
+    }
+
+    /** A variable that is not set stays as it is written, so that a file name may contain a dollar sign. */
+    private static @Nullable Path expandedPath(ConfigEntry entry) {
+        Function<String, @Nullable String> environment = entry.context().environment();
+        String text = VARIABLE.matcher(entry.string()).replaceAll(variable -> {
+            String value = environment.apply(Objects.requireNonNullElse(variable.group(1), variable.group(2)));
+            return Matcher.quoteReplacement(value == null ? variable.group() : value);
+        });
+        String home = environment.apply("HOME");
+        if (home != null && text.startsWith("~")) {
+            text = home + "/" + text.substring(1);
+        }
+        return text.isEmpty() ? null : ConfigScalars.path(entry.value(), text);
     }
 
     private static String seed(ConfigEntry entry) {

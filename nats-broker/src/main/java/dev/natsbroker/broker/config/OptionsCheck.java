@@ -41,6 +41,9 @@ final class OptionsCheck {
         tls(options.tls());
         monitoring();
         clientAdvertise();
+        advertise("cluster", options.cluster().port(), options.cluster().advertise());
+        advertise("gateway", options.gateway().port(), options.gateway().advertise());
+        advertise("leafnodes", options.leafNodes().port(), options.leafNodes().advertise());
         gateway();
         webSocket();
         tls(options.webSocket().tls());
@@ -267,6 +270,7 @@ final class OptionsCheck {
             if (remote.urls().isEmpty()) {
                 throw new ConfigException("gateway \"" + remote.name() + "\" has no URL");
             }
+            tls(remote.tls());
         }
         if (options.leafNodes().port() != 0 && options.systemAccount() == null) {
             throw new ConfigException(
@@ -283,6 +287,15 @@ final class OptionsCheck {
         }
     }
 
+    /** Without a port, the address is not used. */
+    private static void advertise(String block, int port, @Nullable String address) {
+        String problem = port == 0 || address == null ? null : problemOfAddress(address);
+        if (address != null && problem != null) {
+            throw new ConfigException(block + " advertise " + GoFormat.quote(HostAndPortText.shown(address))
+                    + " is invalid: " + problem + "; use host or host:port, with an IPv6 address in brackets");
+        }
+    }
+
     /** Returns why {@code host[:port]} is invalid; null if it is valid. */
     static @Nullable String problemOfAddress(String address) {
         HostAndPortText parts = HostAndPortText.split(address);
@@ -291,7 +304,7 @@ final class OptionsCheck {
             return hostOnly ? null : "address " + HostAndPortText.shown(address) + ": too many colons in address";
         }
         try {
-            Integer.parseInt(parts.port().strip());
+            Long.parseLong(parts.port().strip());
             return null;
         } catch (NumberFormatException e) {
             return "port " + GoFormat.quote(HostAndPortText.shown(parts.port().strip())) + " is not a number";

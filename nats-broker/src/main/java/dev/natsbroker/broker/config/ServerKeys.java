@@ -60,7 +60,7 @@ public final class ServerKeys {
         ListenerKeys.listen(
                 TOP,
                 entry -> ListenerKeys.withHost(entry, HOST).set(PORT, ListenerKeys.portOf(entry, PORT.defaultValue())));
-        TOP.unsupported("OCSP responses are cached in memory only", "ocsp_cache");
+        TOP.ignored(TlsKeys::ignoreOcspCache, "ocsp_cache");
         TOP.unsupported("Go profiles do not exist in a JVM; use its own tools", "prof_port", "prof_block_rate");
     }
 

@@ -312,8 +312,17 @@ final class TlsKeys {
         return mode;
     }
 
+    /** Reads the top-level {@code ocsp_cache}. The note also appears for {@code false}, because that does not disable the cache. */
+    static void ignoreOcspCache(ConfigEntry entry) {
+        if (entry.value().booleanOrNull() == null && !UnsupportedParts.isOff(entry.value())) {
+            entry.map("{name} must be a boolean or a map, not {type}");
+        }
+        entry.problems()
+                .note(entry.value(), "\"ocsp_cache\" has no effect: responses are always cached, in memory only");
+    }
+
     private static StaplingMode staplingMode(ConfigValue value) {
-        return switch (value.string()) {
+        return switch (value.string().toLowerCase(Locale.ROOT)) {
             case "always" -> StaplingMode.ALWAYS;
             case "must" -> StaplingMode.MUST;
             case "auto" -> StaplingMode.AUTO;

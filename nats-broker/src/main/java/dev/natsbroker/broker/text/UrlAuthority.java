@@ -48,9 +48,15 @@ public record UrlAuthority(@Nullable String userInfo, String host, int port) {
         return bracketed(host) + ":" + port;
     }
 
-    /** Completes {@code host[:port]}. */
+    /** Completes {@code host[:port]}. As in nats-server, the ports 0 and -1 also stand for the default, and blanks are dropped. */
     public static String withDefaultPort(String address, int port) {
-        return address.lastIndexOf(':') > address.lastIndexOf(']') ? address : address + ":" + port;
+        int colon = address.lastIndexOf(':');
+        if (colon <= address.lastIndexOf(']')) {
+            return address.strip() + ":" + port;
+        }
+        String written = address.substring(colon + 1).strip();
+        boolean isDefault = written.equals("0") || written.equals("-1");
+        return address.substring(0, colon).strip() + ":" + (isDefault ? String.valueOf(port) : written);
     }
 
     /** The host as it stands in a URL: an IPv6 address in brackets. */

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.cluster.gateway.GatewayFigures;
 import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.transport.TlsFiles;
+import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,45 @@ class SecureGatewaysTest {
     }
 
     @Test
+    void shouldDialAClusterWithItsOwnTlsBlock() {
+        NatsBroker first = start("GA", tls("peer"));
+        NatsBroker second = start("GB", toWith(first, tls("peer")) + tls("client"));
+
+        assertCrosses("there", second, first);
+    }
+
+    @Test
+    void shouldDialAClusterByTlsFromAPortWithoutTls() {
+        NatsBroker first = start("GA", tls("peer"));
+
+        assertCrosses("there", start("GB", toWith(first, tls("peer"))), first);
+    }
+
+    @Test
+    void shouldKeepThePinnedCertificatesForAClusterWithItsOwnTlsBlock() {
+        NatsBroker first = start("GA", tls("peer"));
+        String pinned = tls("peer").replace("}", ", pinned_certs: ['" + "a".repeat(64) + "'] }");
+        NatsBroker second = start("GB", toWith(first, tls("peer")) + pinned);
+
+        servers.awaitLog("certificate not pinned");
+        assertKnowsOnly(second);
+    }
+
+    @Test
+    void shouldReloadTheTlsBlockOfACluster() {
+        NatsBroker first = start("GA", tls("peer"));
+        NatsBroker second = start("GB", toWith(first, tls("client")));
+        servers.awaitLog("TLS gateway handshake error");
+
+        second.reload(LinkedServers.options("GB", gateway("GB", toWith(first, tls("peer")))));
+
+        Await.until("the gateway", () -> {
+            servers.advance(Duration.ofSeconds(1));
+            return linksOf(second).gateways(false).outbound().containsKey("GA");
+        });
+    }
+
+    @Test
     void shouldSayNothingWithoutTls() {
         try (RawClient plain = RawClient.dial(portOf(start("GA", tls("peer"))))) {
             assertThat(plain.send("CONNECT {\"gateway\":\"GB\"}\r\n").readUntilClosed())
@@ -94,7 +135,15 @@ class SecureGatewaysTest {
     }
 
     private NatsBroker start(String name, String fields) {
-        return servers.start(name, "gateway { name: " + name + ", listen: \"127.0.0.1:-1\", " + fields + " }");
+        return servers.start(name, gateway(name, fields));
+    }
+
+    private static String gateway(String name, String fields) {
+        return "gateway { name: " + name + ", listen: \"127.0.0.1:-1\", " + fields + " }";
+    }
+
+    private static String toWith(NatsBroker other, String tls) {
+        return to(other, "").replace("}]", ", " + tls + " }]");
     }
 
     private static int portOf(NatsBroker server) {

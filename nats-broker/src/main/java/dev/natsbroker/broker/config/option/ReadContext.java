@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
  * What the keys of one configuration are read with.
  *
  * @param files the source of the files that keys name
+ * @param environment value of an environment variable, null if it is not set
  * @param structures reads accounts, users and permissions, which are checked against each other
  */
-public record ReadContext(Problems problems, ConfigFiles files, Function<ConfigEntry, @Nullable Object> structures) {}
+public record ReadContext(
+        Problems problems,
+        ConfigFiles files,
+        Function<String, @Nullable String> environment,
+        Function<ConfigEntry, @Nullable Object> structures) {}

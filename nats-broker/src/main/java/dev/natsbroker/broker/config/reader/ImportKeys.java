@@ -12,6 +12,7 @@ import dev.natsbroker.broker.config.option.OptionValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of an import. */
@@ -26,12 +27,12 @@ final class ImportKeys {
             BLOCK.optional(SOURCE, "stream").doc("`{ account, subject }` of an exported stream, or of a subset of it");
     private static final Option<@Nullable ImportOptions> SERVICE =
             BLOCK.optional(SOURCE, "service").doc("the same for a service, instead");
-    private static final Option<@Nullable String> TO = BLOCK.optional(OptionType.STRING, "to")
+    private static final Option<@Nullable String> TO = BLOCK.text("to")
             .doc(
-                    "the local subject, with the same wildcards; `$1` refers to the first wildcard of the other side",
+                    "the local subject, with the same wildcards; `$1` or `{{wildcard(1)}}` is the exporter's first wildcard",
                     "the same subject");
     private static final Option<@Nullable String> PREFIX =
-            BLOCK.optional(OptionType.STRING, "prefix").doc("prefix for the subjects of a stream");
+            BLOCK.text("prefix").doc("prefix for the subjects of a stream");
     private static final Option<Boolean> SHARE =
             BLOCK.flag("share").doc("whether to also share the requester's name, address and user with the service");
     private static final Option<Boolean> ALLOW_TRACE = BLOCK.flag("allow_trace")
@@ -66,12 +67,12 @@ final class ImportKeys {
             entry.problems().note(entry.value(), "an import without \"stream\" or \"service\" has no effect");
             return null;
         }
-        if (!isStream && fields.has(PREFIX)) {
+        if (!isStream && fields.get(PREFIX) != null) {
             entry.problems().note(entry.value(), "\"prefix\" has no effect: a service gets another subject by \"to\"");
             fields.unset(PREFIX);
         }
         ConfigValue to = BLOCK.written(entry, TO);
-        if (to != null && fields.has(PREFIX)) {
+        if (to != null && fields.get(TO) != null && fields.get(PREFIX) != null) {
             throw to.error("Stream import can not have a 'prefix' and a 'to' property");
         }
         ConfigValue trace = BLOCK.written(entry, ALLOW_TRACE);
@@ -94,8 +95,8 @@ final class ImportKeys {
             throw entry.unexpected("Detected {name} but already saw a " + seen.key());
         }
         boolean isStream = entry.option() == STREAM;
-        Map<String, ConfigValue> source =
-                entry.map((isStream ? "Stream" : "Service") + " entry should be an account map, got {type}");
+        Map<String, ConfigValue> source = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        source.putAll(entry.map((isStream ? "Stream" : "Service") + " entry should be an account map, got {type}"));
         ConfigValue account = entry.expect(source.get("account"), "Expect an account name and a subject");
         ConfigValue subject = entry.expect(source.get("subject"), "Expect an account name and a subject");
         return isStream

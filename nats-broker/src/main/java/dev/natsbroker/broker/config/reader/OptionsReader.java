@@ -20,6 +20,7 @@ import dev.natsbroker.broker.config.value.Problems;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +36,15 @@ public final class OptionsReader {
     private final MappingsReader mappings;
     private boolean hasAuthorizationBlock;
 
-    public OptionsReader(ConfigDocument document, BrokerOptions base, ConfigFiles files, MappingCheck mappingCheck) {
+    public OptionsReader(
+            ConfigDocument document,
+            BrokerOptions base,
+            ConfigFiles files,
+            Function<String, @Nullable String> environment,
+            MappingCheck mappingCheck) {
         this.document = document;
         this.base = base;
-        this.context = new ReadContext(problems, files, this::structure);
+        this.context = new ReadContext(problems, files, environment, this::structure);
         this.mappings = new MappingsReader(problems, mappingCheck);
     }
 
