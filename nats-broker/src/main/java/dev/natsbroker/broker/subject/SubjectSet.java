@@ -14,6 +14,11 @@ public final class SubjectSet {
     /** No filter; greater than all indexes. */
     private static final int NONE = Integer.MAX_VALUE;
 
+    /** A node with its token, and the table of its children. */
+    private static final int NODE_BYTES = 140;
+
+    private static final int LAST_NODE_BYTES = 80;
+
     /** One token of filters with a common prefix. Each index is that of the first filter of its kind. */
     private static final class Node extends Keyed {
         private final int hash;
@@ -119,6 +124,25 @@ public final class SubjectSet {
     /** The set of these filters. */
     public static SubjectSet of(List<String> filters) {
         return new SubjectSet(filters);
+    }
+
+    /** Estimates the heap of a trie with a node for each token of these filters, such as this one or {@link ConcurrentFilters}, without building it. */
+    public static long heapBytesOf(List<String> filters) {
+        long bytes = 0;
+        String previous = "";
+        for (String filter : filters.stream().sorted().toList()) {
+            int shared = 0;
+            while (shared < Math.min(previous.length(), filter.length())
+                    && previous.charAt(shared) == filter.charAt(shared)) {
+                shared++;
+            }
+            bytes += LAST_NODE_BYTES;
+            for (int i = shared; i < filter.length(); i++) {
+                bytes += filter.charAt(i) == '.' ? NODE_BYTES : 1;
+            }
+            previous = filter;
+        }
+        return bytes;
     }
 
     private void add(byte[] filter, int place) {

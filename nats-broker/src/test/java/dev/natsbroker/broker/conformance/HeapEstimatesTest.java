@@ -152,11 +152,26 @@ class HeapEstimatesTest extends RefusalFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"500,1", "50,200"})
-    void shouldCountConsumers(int count, int filters) {
+    @CsvSource({
+        "@.#.a.b.c.d.e.f.g.h,false",
+        "@.#.a.b.c.d.e.f.g.h,true",
+        "@.a.b.c.d.e.f.g.h.#,false",
+        "@.#.a.b.c.d.e.f.g.*,false"
+    })
+    void shouldCountTheSubjectsOfStreams(String pattern, boolean allowsSchedules) {
+        js.stream("S", "'storage':'memory'");
+        String fields = "'storage':'memory','allow_msg_schedules':" + allowsSchedules + ",'subjects':["
+                + numbered(1000, ",'" + pattern + "'").substring(1) + "]";
+
+        compare(RATIO_MAX, () -> IntStream.range(0, 5).forEach(i -> js.stream("S" + i, fields.replace("@", "s" + i))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500,1,S.eu.equity.*.trade.@.#", "50,200,S.eu.equity.*.trade.@.#", "50,200,S.@.#.a.b.c.d.e.f.g"})
+    void shouldCountConsumers(int count, int filters, String pattern) {
         js.stream("S", "'storage':'memory'");
         js.consumer("S", "C", "");
-        String subjects = numbered(filters, ",'S.eu.equity.*.trade.@.#'").substring(1);
+        String subjects = numbered(filters, ",'" + pattern + "'").substring(1);
 
         compare(
                 RATIO_MAX,

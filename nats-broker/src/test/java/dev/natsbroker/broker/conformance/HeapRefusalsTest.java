@@ -50,6 +50,43 @@ class HeapRefusalsTest extends RefusalFixture {
     }
 
     @Test
+    void shouldRefuseSubjectsForTheirTokensAndOpenWhatIsStored() {
+        start("");
+        JetStreamWire wire = jetStream();
+        String deep = "s" + ".a".repeat(20_000);
+        long onlyForConnections = (budget().max() - budget().limit()) * 3 / 8;
+        HeapBudget.Share rest = leave(onlyForConnections + (8 << 20));
+
+        assertThat(wire.api("STREAM.CREATE.S", "{'name':'S','subjects':['" + deep + "']}"))
+                .contains("10023");
+        wire.stream("SMALL", "");
+
+        rest.set(0);
+        wire.stream("S", "'storage':'file','subjects':['s','" + deep + "']");
+        wire.publish("s", "kept");
+        server.close();
+        start("");
+        leave(1 << 20);
+        assertThat(jetStream().stored("S", 1).payload()).isEqualTo("kept");
+        assertThat(jetStream().api("STREAM.UPDATE.S", "{'name':'S','subjects':['s'],'allow_direct':true}"))
+                .doesNotContain("\"error\"");
+    }
+
+    @Test
+    void shouldRefuseFiltersThatThereIsNoHeapToCompare() {
+        start("", "max_payload: 64MB, max_pending: 64MB");
+        JetStreamWire wire = jetStream();
+        wire.stream("S", "");
+        String deep = "S" + ".a".repeat((int) (budget().limit() / 16 / 100));
+        leave(budget().max() - budget().limit() + budget().limit() / 16);
+
+        String config = "{'durable_name':'C','filter_subjects':['S.b','" + deep + "']}";
+
+        assertThat(wire.api("CONSUMER.CREATE.S.C", "{'stream_name':'S','config':" + config + "}"))
+                .contains("10023", "use fewer tokens");
+    }
+
+    @Test
     void shouldCountAnOpenBatchAgainstTheOtherUses() {
         start("");
         JetStreamWire wire = jetStream();

@@ -121,6 +121,7 @@ record ConsumerCreateApi(ApiContext context, ExtensionGuard guard, StreamAdmin a
     private CompletionStage<ApiResponse> createAdmitted(
             ApiRequest request, CreateConsumerRequest wanted, ConsumerConfig config) {
         StreamEntry stream = request.account().require(wanted.stream());
+        request.account().heap().requireRoomToCheck(config);
         SubjectFilter filter = SubjectFilter.of(config.filters());
         int covered = ConsumerConfigRules.coveredFilter(config);
         String expected = request.header(Revision.EXPECTED_HEADER);

@@ -10,9 +10,12 @@ import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.model.SubjectLimit;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.subject.SubjectSet;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the streams and the consumers of one account hold of the {@link HeapBudget} by existing. Streams are counted on the control lane, consumers on any. */
@@ -30,12 +33,17 @@ public final class AssetHeap {
     /** A stream on other servers has only its record in the catalog, and its subscriptions. */
     private static final int ELSEWHERE_PART = 2;
 
+    /** The checks of a request may use this part of the budget for a moment without asking. */
+    private static final int CHECK_PART = 16;
+
+    private final boolean isClustered;
     private final HeapBudget budget;
     private final HeapBudget.Share streams;
     private final HeapBudget.Share consumers;
     private final Map<String, Long> bytesByStream = new HashMap<>();
 
-    AssetHeap(HeapBudget budget) {
+    AssetHeap(HeapBudget budget, boolean isClustered) {
+        this.isClustered = isClustered;
         this.budget = budget;
         this.streams = budget.newShare();
         this.consumers = budget.newShare();
@@ -53,7 +61,7 @@ public final class AssetHeap {
      * @param isHere whether this server stores it
      */
     public void countStream(String name, @Nullable StreamConfig config, boolean isHere) {
-        long bytes = config == null ? 0 : bytesOf(config) / (isHere ? 1 : ELSEWHERE_PART);
+        long bytes = config == null ? 0 : bytesOfStream(config, isHere);
         Long before = config == null ? bytesByStream.remove(name) : bytesByStream.put(name, bytes);
         streams.add(bytes - (before == null ? 0 : before));
     }
@@ -71,7 +79,32 @@ public final class AssetHeap {
 
     /** Fails unless there is heap for a stream, or for what it has more than {@code before}. */
     void requireRoom(StreamConfig config, @Nullable StreamConfig before) {
-        require(streams, bytesOf(config) - (before == null ? 0 : bytesOf(before)), "the account's streams");
+        long bytesBefore = before == null ? 0 : bytesOfStream(before, true);
+        require(streams, bytesOfStream(config, true) - bytesBefore, "the account's streams");
+    }
+
+    /** Fails unless there is heap to compare the subjects and filters of a requested stream, which takes a node for each token. */
+    void requireRoomToCheck(StreamConfig config) {
+        List<String> filters = new ArrayList<>(config.subjects());
+        Stream.concat(Stream.ofNullable(config.mirror()), config.sources().stream())
+                .forEach(source -> {
+                    filters.add(source.filterSubject());
+                    source.subjectTransforms().forEach(transform -> filters.add(transform.source()));
+                });
+        requireRoomToCompare(filters);
+    }
+
+    /** The same for a consumer. */
+    public void requireRoomToCheck(ConsumerConfig config) {
+        requireRoomToCompare(config.filters());
+    }
+
+    private void requireRoomToCompare(List<String> filters) {
+        long bytes = SubjectSet.heapBytesOf(filters);
+        if (bytes > Math.max(budget.limit() / CHECK_PART, budget.limit() - budget.total())) {
+            throw refusal("the server is short of heap, and the tokens of these subjects need " + (bytes >> 10)
+                    + " KiB; use fewer tokens, or raise the heap (-Xmx)");
+        }
     }
 
     /** Fails unless there is heap for consumers of {@code bytes} more. */
@@ -81,12 +114,19 @@ public final class AssetHeap {
 
     private static void require(HeapBudget.Share share, long bytes, String holders) {
         if (bytes > 0 && !share.admits(bytes)) {
-            ApiError plain = JetStreamError.INSUFFICIENT_RESOURCES.toError();
-            throw new JetStreamException(new ApiError(
-                    plain.code(),
-                    plain.errCode(),
-                    plain.description() + ": " + share.shortage(holders) + "; delete some, or raise the heap (-Xmx)"));
+            throw refusal(share.shortage(holders) + "; delete some, or raise the heap (-Xmx)");
         }
+    }
+
+    private static JetStreamException refusal(String why) {
+        ApiError plain = JetStreamError.INSUFFICIENT_RESOURCES.toError();
+        return new JetStreamException(new ApiError(plain.code(), plain.errCode(), plain.description() + ": " + why));
+    }
+
+    /** The subjects are in a trie of the account's captured subjects, and in one each of its schedules, the catalog, and the running stream. */
+    private long bytesOfStream(StreamConfig config, boolean isHere) {
+        int tries = 1 + (config.allowMsgSchedules() ? 1 : 0) + (isClustered ? 1 : 0) + (isHere ? 1 : 0);
+        return bytesOf(config) / (isHere ? 1 : ELSEWHERE_PART) + tries * SubjectSet.heapBytesOf(config.subjects());
     }
 
     private static long bytesOf(StreamConfig config) {

@@ -31,6 +31,7 @@ public record StreamAdmission(JetStreamAccount account, AccountStreams streams) 
 
     /** The configuration to create, with its defaults. A stream of that name may exist if it has the same configuration. */
     public StreamConfig forCreate(StreamConfig requested, boolean pedantic) {
+        account.heap().requireRoomToCheck(requested);
         StreamConfig existing = streams.find(requested.name());
         if (existing == null && !isClustered()) {
             // Before any other rule, so that a request with several faults gets the error that nats-server gives.
@@ -57,6 +58,7 @@ public record StreamAdmission(JetStreamAccount account, AccountStreams streams) 
         if (expectedRevision != null) {
             Revision.of(streams.find(name)).require(expectedRevision);
         }
+        account.heap().requireRoomToCheck(request.config());
         ServerLimits limits = limitsOf(request.config());
         StreamUpdateRules.checkRequest(request.config(), name, request.pedantic(), streams, limits);
         StreamConfig before = streams.find(name);
@@ -74,6 +76,7 @@ public record StreamAdmission(JetStreamAccount account, AccountStreams streams) 
         if (streams.find(requested.name()) != null) {
             throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
         }
+        account.heap().requireRoomToCheck(requested);
         StreamConfig config = StreamConfigRules.forCreate(
                 RetiredStreamRules.applyTo(requested, streams), false, streams, limitsOf(requested));
         if (isClustered()) {
