@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.Slf4jLog;
 import dev.natsbroker.broker.server.BrokerRuntime;
 import dev.natsbroker.broker.server.service.Environment;
@@ -32,10 +33,12 @@ public final class HeldThread extends Machine {
     }
 
     static NatsBroker startOn(Machine machine, BrokerOptions options, BrokerClock clock, Random random) {
+        return startOn(machine, options, clock, random, new Slf4jLog());
+    }
+
+    static NatsBroker startOn(Machine machine, BrokerOptions options, BrokerClock clock, Random random, ServerLog log) {
         BrokerRuntime runtime = new BrokerRuntime(
-                options,
-                new Environment(clock, random, new Slf4jLog(), Disk.system(), machine, Interceptors.NONE),
-                null);
+                options, new Environment(clock, random, log, Disk.system(), machine, Interceptors.NONE), null);
         try {
             runtime.start(null);
         } catch (IOException e) {

@@ -3,6 +3,8 @@ package dev.natsbroker.broker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.Slf4jLog;
 import dev.natsbroker.broker.server.service.Machine;
 import dev.natsbroker.broker.transport.EventLoops;
 import dev.natsbroker.broker.transport.Network;
@@ -16,13 +18,19 @@ public final class SmallDirectMemory extends Machine {
     private static final AtomicLong SEEDS = new AtomicLong();
 
     private final long bytes;
+    private final ServerLog log;
 
     public SmallDirectMemory(long bytes) {
+        this(bytes, new Slf4jLog());
+    }
+
+    public SmallDirectMemory(long bytes, ServerLog log) {
+        this.log = log;
         this.bytes = bytes;
     }
 
     public NatsBroker start(BrokerOptions options, BrokerClock clock) {
-        return HeldThread.startOn(this, options, clock, new Random(SEEDS.incrementAndGet()));
+        return HeldThread.startOn(this, options, clock, new Random(SEEDS.incrementAndGet()), log);
     }
 
     @Override

@@ -8,4 +8,7 @@ public interface OperatorLog {
 
     /** Writes one line. */
     void write(Level level, String text);
+
+    /** Takes note of a failure that is not passed on, so that the health check learns if memory ran out. */
+    default void caught(Throwable failure) {}
 }

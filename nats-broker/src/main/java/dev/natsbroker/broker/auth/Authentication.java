@@ -32,6 +32,9 @@ public final class Authentication {
         /** Called after a callback outside of a read: flushes the staged output, and decodes the buffered input. */
         void resume();
 
+        /** See {@link dev.natsbroker.broker.runtime.ServerLog#caught}. Any thread. */
+        default void caught(Throwable failure) {}
+
         /** Runs {@code task} on the event loop, later. Any thread. */
         void onLoop(Runnable task);
     }
@@ -123,7 +126,7 @@ public final class Authentication {
 
     private void await(CompletionStage<AuthResult> question) {
         CompletableFuture<AuthResult> answer =
-                question.exceptionally(Authentication::undecided).toCompletableFuture();
+                question.exceptionally(this::undecided).toCompletableFuture();
         if (answer.isDone()) {
             decided(answer.join());
             return;
@@ -137,7 +140,8 @@ public final class Authentication {
         }));
     }
 
-    private static AuthResult undecided(Throwable failure) {
+    private AuthResult undecided(Throwable failure) {
+        peer.caught(failure);
         return new AuthResult.Rejected("authentication error - the check failed: " + failure, Rejection.UNDECIDED);
     }
 

@@ -4,12 +4,12 @@ import dev.natsbroker.broker.auth.LoginAttempt;
 import dev.natsbroker.broker.auth.Password;
 import dev.natsbroker.broker.link.Inbound;
 import dev.natsbroker.broker.link.LinkHandler;
+import dev.natsbroker.broker.link.LinkRole;
 import dev.natsbroker.broker.link.Liveness;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.ConnectionKind;
-import dev.natsbroker.broker.message.LinkBacklog;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -74,7 +74,6 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private LinkLosses.@Nullable Established established;
     private volatile String shownName = "";
     private volatile long lastReadNanos;
-    private ConnectionKind connectionKind = ConnectionKind.CLIENT;
     private long readBytesSincePing;
     private long writtenBytesAtPing;
     private boolean isBacklogged;
@@ -215,14 +214,14 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     }
 
     /** Marks the handshake as complete. */
-    public void established(LinkLosses.Kind linkKind, String serverId, String serverName) {
-        connectionKind = switch (linkKind) {
-            case ROUTE -> ConnectionKind.ROUTE;
-            case GATEWAY -> ConnectionKind.GATEWAY;
-            case LEAFNODE -> ConnectionKind.LEAF;
+    public void established(LinkRole role, String serverId, String serverName) {
+        LinkLosses.Kind linkKind = switch (role) {
+            case ROUTE -> LinkLosses.Kind.ROUTE;
+            case GATEWAY -> LinkLosses.Kind.GATEWAY;
+            default -> LinkLosses.Kind.LEAFNODE;
         };
         if (!isClosing()) {
-            link.leadToServer(connectionKind);
+            link.leadToServer(role);
             established = host.statistics()
                     .losses()
                     .established(
@@ -262,25 +261,6 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     @Override
     public boolean isWaiting() {
         return !session.isDecoding();
-    }
-
-    /**
-     * A pause delays all clients of the other server, so it is only for a link that would exhaust the memory. And it is only for messages that
-     * pass through this server. Responses and retries go back the way they came, where two servers could wait for each other.
-     */
-    @Override
-    public boolean waitsFor(LinkBacklog target) {
-        boolean passesThrough = switch (connectionKind) {
-            case ROUTE -> false;
-            case GATEWAY -> target.kind() == ConnectionKind.ROUTE;
-            default -> !link.has(target);
-        };
-        return passesThrough && target.isOverfull();
-    }
-
-    @Override
-    public boolean isShared() {
-        return connectionKind == ConnectionKind.ROUTE || connectionKind == ConnectionKind.GATEWAY;
     }
 
     @Override
@@ -443,6 +423,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
+        caught(cause);
         if (!(cause instanceof IOException)) {
             RefusalCause blamed =
                     cause instanceof DecoderException ? RefusalCause.PROTOCOL_VIOLATION : RefusalCause.INTERNAL_ERROR;
@@ -525,7 +506,8 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
                         : List.of(),
                 tls,
                 compression.text(),
-                throttle.status());
+                throttle.status(),
+                link.pausedSeconds());
     }
 
     /** Describes the connection for message traces; {@code peer} is the other server's INFO, if it has arrived. Any thread. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the negotiated TLS parameters; null without TLS
  * @param compression the level of this server's output, {@code off} or {@code not supported}
  * @param throttle its waits for rate limits
+ * @param pausedSeconds how long senders have been waiting for it; 0 unless that is long
  */
 public record PeerFigures(
         long id,
@@ -34,4 +35,5 @@ public record PeerFigures(
         List<PeerSubscription> subscriptions,
         @Nullable TlsInfo tls,
         String compression,
-        Throttle.Status throttle) {}
+        Throttle.Status throttle,
+        long pausedSeconds) {}

@@ -50,7 +50,7 @@ final class ClientDelivery implements ClientSink, PackSink, Staging.DeliveryCoun
         try {
             ClientMessages.append(target, message, subscription.sid(), session.receivesHeaders());
         } catch (OutOfMemoryError e) {
-            link.outOfMemory();
+            link.outOfMemory(e);
             return false;
         }
         session.traceDelivery(message, subscription);
@@ -118,7 +118,7 @@ final class ClientDelivery implements ClientSink, PackSink, Staging.DeliveryCoun
         try {
             ClientMessages.append(target, message, subscription.sid(), true);
         } catch (OutOfMemoryError e) {
-            link.outOfMemory();
+            link.outOfMemory(e);
             return;
         }
         target.countAs(message, count, bodyBytes);

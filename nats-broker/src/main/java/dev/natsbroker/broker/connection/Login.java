@@ -349,6 +349,11 @@ public final class Login implements Authentication.Peer {
     }
 
     @Override
+    public void caught(Throwable failure) {
+        connection.caught(failure);
+    }
+
+    @Override
     public void onLoop(Runnable task) {
         loop.tryExecute(task);
     }

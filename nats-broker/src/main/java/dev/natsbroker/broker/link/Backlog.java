@@ -1,20 +1,20 @@
 package dev.natsbroker.broker.link;
 
-import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.LinkBacklog;
-import dev.natsbroker.broker.message.PausableSender;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.Durations;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Monitors the pending bytes of one peer: publishers are stalled as they grow, and the connection is closed beyond {@code max_pending}, when
  * they make no progress for {@code write_deadline}, or when memory runs low. A link to another server is not closed at {@code max_pending},
- * because it carries the messages of many clients: it grows until it is {@linkplain #isFull full}, and then its senders wait.
+ * because it carries the messages of many clients: {@link WaitRule} decides who waits for it.
  *
- * <p>Owned by the link's event loop, except for {@link #hasSpace}, {@link #outOfMemory} and the methods of {@link LinkBacklog}.
+ * <p>Owned by the link's event loop, except for {@link #hasSpace}, {@link #outOfMemory} and what {@link WaitRule} reads.
  */
 final class Backlog implements LinkBacklog {
     /** A peer with more pending bytes than this stalls its publishers briefly, so that queues stay in the CPU cache. */
@@ -24,14 +24,15 @@ final class Backlog implements LinkBacklog {
     private static final long HEALTHY_PENDING = 64L << 10;
 
     private static final long AMPLE_MAX_PENDING = 32L * ReadSize.BYTES_MAX;
-    private static final long SOFT_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    static final long SOFT_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final OutboundLink link;
     private final LinkOwner owner;
     private final OutboundQueue queue;
     private final OutboundMemory memory;
     private final BrokerClock clock;
-    private volatile ConnectionKind kind = ConnectionKind.CLIENT;
+    private volatile LinkRole role = LinkRole.CLIENT;
+    private volatile @Nullable PauseWatch pause;
     private volatile boolean hasEnded;
     private long sentBytesAtProgress;
     private long progressNanos;
@@ -47,15 +48,16 @@ final class Backlog implements LinkBacklog {
     }
 
     /** The peer has logged in as a server. Until then it has the limits of a client. */
-    void leadToServer(ConnectionKind serverKind) {
+    void leadToServer(LinkRole serverRole) {
         long held = queue.heldBytes();
         memory.changed(link, held, 0);
-        kind = serverKind;
+        pause = new PauseWatch(this, link.loop(), owner, clock);
+        role = serverRole;
         memory.changed(link, 0, held);
     }
 
     boolean leadsToServer() {
-        return kind != ConnectionKind.CLIENT;
+        return role != LinkRole.CLIENT;
     }
 
     /** The connection accepts no more messages, so nobody has to wait for it. */
@@ -63,25 +65,51 @@ final class Backlog implements LinkBacklog {
         hasEnded = true;
     }
 
-    @Override
-    public ConnectionKind kind() {
-        return kind;
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    LinkRole role() {
+        return role;
+    }
+
+    /** Only a link to a server has one. */
+    PauseWatch pause() {
+        return Objects.requireNonNull(pause);
+    }
+
+    OutboundMemory memory() {
+        return memory;
+    }
+
+    boolean isBlocked() {
+        return link.isBlocked();
+    }
+
+    long pendingBytes() {
+        return queue.pendingBytes();
+    }
+
+    long inTransitBytes() {
+        return queue.inTransitBytes();
+    }
+
+    long heldBytes() {
+        return queue.heldBytes();
+    }
+
+    long maxPending() {
+        return link.limits().maxPending();
     }
 
     @Override
     public boolean isFull() {
-        return isFullWith(0);
-    }
-
-    private boolean isFullWith(long stagedBytes) {
-        long unqueued = queue.inTransitBytes() + stagedBytes;
-        boolean isBehind = link.isBlocked() || unqueued >= SOFT_PENDING;
-        return isBehind && unqueued > memory.roomForServers() && !hasEnded;
+        return WaitRule.isFull(this, 0);
     }
 
     @Override
     public boolean isOverfull() {
-        return isFull() && queue.heldBytes() > Math.min(link.limits().maxPending(), memory.serversMax() / 2);
+        return WaitRule.isOverfull(this);
     }
 
     /**
@@ -93,7 +121,7 @@ final class Backlog implements LinkBacklog {
         long expected = pending + queue.inTransitBytes();
         LinkLimits limits = link.limits();
         if (expected >= HEALTHY_PENDING && leadsToServer()) {
-            return hasSpaceForServer(stagedBytes, expected, batch);
+            return WaitRule.admits(this, stagedBytes, batch);
         }
         if (expected < SOFT_PENDING && (expected <= limits.maxPending() || leadsToServer())) {
             return true;
@@ -107,25 +135,6 @@ final class Backlog implements LinkBacklog {
             return pending < SOFT_PENDING || pending <= nearlyFull;
         }
         batch.askToStall(expected > nearlyFull ? OutboundLink.LONG_STALL_NANOS : SOFT_STALL_NANOS);
-        return true;
-    }
-
-    private boolean hasSpaceForServer(long stagedBytes, long expected, DeliveryBatch batch) {
-        PausableSender sender = batch.sender();
-        if (kind == ConnectionKind.LEAF && sender != null && sender.isShared()) {
-            return true; // one slow leaf node must not delay a whole cluster; it is closed if the memory runs out
-        }
-        boolean isFull = isFullWith(stagedBytes);
-        if (sender != null && !sender.acceptsStalls()) {
-            return !isFull;
-        }
-        if (sender != null && isFull) {
-            sender.waitFor(this);
-        }
-        long maxPending = link.limits().maxPending();
-        if (expected >= SOFT_PENDING || expected > maxPending) {
-            batch.askToStall(expected > maxPending / 4 * 3 ? OutboundLink.LONG_STALL_NANOS : SOFT_STALL_NANOS);
-        }
         return true;
     }
 
@@ -200,6 +209,7 @@ final class Backlog implements LinkBacklog {
     void cutOffForMemory() {
         owner.slowConsumer(
                 CloseReason.SLOW_CONSUMER_PENDING_BYTES,
-                queue.pendingBytes() + " bytes are pending, and the outbound memory for all clients is exhausted");
+                queue.pendingBytes() + " bytes are pending, and the outbound memory for all "
+                        + (leadsToServer() ? "connections" : "clients") + " is exhausted");
     }
 }

@@ -39,16 +39,6 @@ public final class Inbound implements PausableSender {
             return false;
         }
 
-        /** Whether reading has to wait for {@code link}, which has received messages of the peer. */
-        default boolean waitsFor(LinkBacklog link) {
-            return link.isFull();
-        }
-
-        /** See {@link PausableSender#isShared}. */
-        default boolean isShared() {
-            return false;
-        }
-
         /** The peer was stalled for its receivers. */
         void stalled(long nanos);
 
@@ -228,19 +218,19 @@ public final class Inbound implements PausableSender {
         readAgain();
     }
 
-    @Override
-    public boolean acceptsStalls() {
+    /** False if its messages are to be dropped instead, as {@code no_fast_producer_stall} demands. */
+    boolean acceptsStalls() {
         return link.limits().stallFastProducers();
     }
 
-    @Override
-    public boolean isShared() {
-        return reader.isShared();
+    /** That of the same connection. */
+    Backlog backlog() {
+        return link.backlog();
     }
 
     @Override
     public void waitFor(LinkBacklog full) {
-        if (reader.isClosing() || !reader.waitsFor(full)) {
+        if (reader.isClosing()) {
             return;
         }
         if (awaited == null) {
@@ -259,7 +249,10 @@ public final class Inbound implements PausableSender {
 
     private void checkLinks(long waitedNanos) {
         hasAwaitedLink = true;
-        if (awaited != null && !reader.isClosing() && acceptsStalls() && awaited.isWaiting(reader::waitsFor)) {
+        if (awaited != null
+                && !reader.isClosing()
+                && acceptsStalls()
+                && awaited.isWaiting(full -> WaitRule.waits(backlog(), full))) {
             checkLinksAfter(Math.min(2 * waitedNanos, AwaitedLinks.CHECK_NANOS));
         } else {
             awaited = null;

@@ -76,13 +76,20 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
     }
 
     /** Writes an info line about this connection. */
+    @Override
     public final void logInfo(String text) {
         log().info(label() + text);
     }
 
     /** Writes a warning about this connection. Any thread. */
+    @Override
     public final void logWarning(String text) {
         log().warn(label() + text);
+    }
+
+    @Override
+    public final void caught(Throwable failure) {
+        log().caught(failure);
     }
 
     /** Counts and logs what this connection is refused. Any thread. */

@@ -3,7 +3,6 @@ package dev.natsbroker.broker.link;
 import dev.natsbroker.broker.protocol.CloseReason;
 
 /** The client or server connection that owns a link. Called on the link's event loop. */
-@FunctionalInterface
 interface LinkOwner {
     /**
      * The peer is a slow consumer, and the connection has to close.
@@ -11,4 +10,13 @@ interface LinkOwner {
      * @param detail the limit that was exceeded, for the log
      */
     void slowConsumer(CloseReason reason, String detail);
+
+    /** See {@link dev.natsbroker.broker.runtime.ServerLog#caught}. Any thread. */
+    void caught(Throwable failure);
+
+    /** Writes an info line about the connection. */
+    void logInfo(String text);
+
+    /** Writes a warning about the connection. */
+    void logWarning(String text);
 }

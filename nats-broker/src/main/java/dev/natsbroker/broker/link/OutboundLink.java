@@ -1,9 +1,7 @@
 package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.message.BatchedOutput;
-import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
-import dev.natsbroker.broker.message.LinkBacklog;
 import dev.natsbroker.broker.message.PerThreadSlots;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import io.netty.buffer.Unpooled;
@@ -29,6 +27,7 @@ public final class OutboundLink implements BatchedOutput {
     public static final long LONG_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final LoopContext loop;
+    private final LinkOwner owner;
     private final OutboundQueue queue;
     private final Staging staged;
     private final PerThreadSlots<Staging> remote;
@@ -45,6 +44,7 @@ public final class OutboundLink implements BatchedOutput {
     /** Creates a link on {@code loop}; it is unusable until {@link #attach} is called. */
     OutboundLink(LoopContext loop, LinkOwner owner, LinkLimits limits, BrokerClock clock) {
         this.loop = loop;
+        this.owner = owner;
         this.limits = limits;
         this.queue = new OutboundQueue(this, loop);
         this.staged = new Staging(loop.spareChunks()::take, loop.currentRead());
@@ -71,9 +71,9 @@ public final class OutboundLink implements BatchedOutput {
         this.limits = newLimits;
     }
 
-    /** The peer has logged in as a server, so senders wait for it instead of closing it at {@code max_pending}. */
-    public void leadToServer(ConnectionKind kind) {
-        backlog.leadToServer(kind);
+    /** The peer has logged in as a server, so it is not closed at {@code max_pending}. */
+    public void leadToServer(LinkRole role) {
+        backlog.leadToServer(role);
     }
 
     LinkLimits limits() {
@@ -126,6 +126,12 @@ public final class OutboundLink implements BatchedOutput {
      */
     public void outOfMemory() {
         backlog.outOfMemory();
+    }
+
+    /** The same if the JVM has run out of memory, which the health check then reports. */
+    public void outOfMemory(OutOfMemoryError error) {
+        owner.caught(error);
+        outOfMemory();
     }
 
     @Override
@@ -259,9 +265,9 @@ public final class OutboundLink implements BatchedOutput {
 
     // ---- statistics; any thread ----
 
-    /** Whether {@code other} is the backlog of this link. */
-    public boolean has(LinkBacklog other) {
-        return other == backlog;
+    /** For how many seconds senders have been waiting for this link; 0 unless that is long. */
+    public long pausedSeconds() {
+        return backlog.leadsToServer() ? backlog.pause().seconds() : 0;
     }
 
     Backlog backlog() {

@@ -35,6 +35,9 @@ public interface TlsCandidate {
      */
     void tlsFailed(String problem, boolean probe);
 
+    /** See {@link dev.natsbroker.broker.runtime.ServerLog#caught}. Any thread. */
+    default void caught(Throwable failure) {}
+
     /** Sends the staged output. */
     void flush();
 

@@ -2,9 +2,6 @@ package dev.natsbroker.broker.message;
 
 /** The bytes that wait to be sent to another server, as their senders see them. Thread-safe. */
 public interface LinkBacklog {
-    /** The kind of connection to that server. */
-    ConnectionKind kind();
-
     /** Whether the server does not keep up, and the memory for such backlogs is used up. False once the connection closes. */
     boolean isFull();
 

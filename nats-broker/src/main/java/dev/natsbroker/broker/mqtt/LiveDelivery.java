@@ -81,7 +81,7 @@ final class LiveDelivery {
             target.putBody(chunk, message.buffer(), message.bodyOffset() + message.headersLength(), payloadLength);
             return true;
         } catch (OutOfMemoryError e) {
-            link.outOfMemory();
+            link.outOfMemory(e);
             return false;
         }
     }

@@ -59,6 +59,14 @@ public interface ServerLog {
         }
     }
 
+    /**
+     * Takes note of a failure that is not passed on, and writes nothing. The log of a running broker tells the health check if memory ran out.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default void caught(Throwable failure) {}
+
     /** Writes a line of level {@link Level#INFO}. */
     default void info(String text) {
         write(Level.INFO, text);

@@ -81,7 +81,7 @@ public final class BrokerRuntime {
         this.initial = ConfigurationCheck.load(given, environment, logins);
         BrokerOptions options = initial.options();
         BrokerClock clock = environment.clock();
-        MemoryWatch memory = new MemoryWatch(clock);
+        MemoryWatch memory = refusals.memory();
         Network network = environment.machine().network(options.engine(), clock, environment.random());
         ControlLane control =
                 ControlLane.start(environment, network.contexts().get(0).publishingThreads(), memory);

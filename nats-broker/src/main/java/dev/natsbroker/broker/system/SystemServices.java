@@ -289,6 +289,7 @@ public final class SystemServices {
             return List.of(
                     SystemResponse.badRequest(String.valueOf(e.getMessage())).encode(server));
         } catch (RuntimeException | Error e) {
+            context.log().caught(e);
             context.log().refused(Level.ERROR, RefusalCause.INTERNAL_ERROR.of("Request " + request + " failed: " + e));
             return List.of(refusal("internal error, see the log of the server"));
         }

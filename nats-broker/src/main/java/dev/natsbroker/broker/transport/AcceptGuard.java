@@ -111,6 +111,7 @@ public final class AcceptGuard extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        log.caught(cause);
         if (cause instanceof IOException && reserve.release()) {
             return; // the next accept has a descriptor, if only to refuse
         }

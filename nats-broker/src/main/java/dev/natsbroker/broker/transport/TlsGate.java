@@ -286,6 +286,7 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
+        client.caught(cause);
         fail(text(cause), ssl == null || isDisconnect(cause));
     }
 

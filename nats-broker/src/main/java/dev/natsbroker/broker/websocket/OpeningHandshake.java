@@ -247,7 +247,13 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
 
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
+        caught(cause);
         channel.close();
+    }
+
+    @Override
+    public void caught(Throwable failure) {
+        listener.log().caught(failure);
     }
 
     @Override

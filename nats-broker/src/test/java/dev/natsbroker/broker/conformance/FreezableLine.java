@@ -10,8 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
-/** Forwards connections to a port of the loopback interface, and can stop reading in both directions. Thread-safe. */
+/** Forwards connections to a port of the loopback interface, and can stop or slow down reading in both directions. Thread-safe. */
 final class FreezableLine implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -19,6 +21,7 @@ final class FreezableLine implements AutoCloseable {
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private volatile CompletableFuture<Boolean> thawed = CompletableFuture.completedFuture(true);
+    private volatile boolean isTrickling;
 
     FreezableLine(int target) {
         try {
@@ -38,7 +41,13 @@ final class FreezableLine implements AutoCloseable {
         thawed = new CompletableFuture<>();
     }
 
+    /** From now on, carries about 1 MB a second. */
+    void trickle() {
+        isTrickling = true;
+    }
+
     void thaw() {
+        isTrickling = false;
         thawed.complete(true);
     }
 
@@ -66,6 +75,9 @@ final class FreezableLine implements AutoCloseable {
                     count >= 0 && thawed.join();
                     count = from.getInputStream().read(buffer)) {
                 to.getOutputStream().write(buffer, 0, count);
+                if (isTrickling) {
+                    LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(count));
+                }
             }
             to.shutdownOutput();
         } catch (IOException closed) {

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A link to another server that does not keep up is not closed: its senders wait, and nobody else does. */
+/** A route, gateway or uplink that does not keep up is not closed: its senders wait, and nobody else does. */
 @Tag("full")
 class FullLinkTest {
     /** Links are full at a quarter of it, and would be closed at three quarters. */
@@ -124,18 +124,22 @@ class FullLinkTest {
 
     @Test
     void shouldNotDelayThePublishersOfAnotherLink() {
-        EmbeddedServer hub = startSmall(Kind.LEAF.accepting("compression: off") + LONG_DEADLINE);
-        FreezableLine line = keep(new FreezableLine(hub.leafNodePort()));
-        Flow frozen = flow(hub, keep(EmbeddedServer.start(solicitingOver(line, Kind.LEAF, hub, ""))));
+        Pair pair = link(Kind.ROUTE, "", Kind.LEAF.accepting("compression: off") + LONG_DEADLINE);
+        EmbeddedServer hub = pair.near;
+        FreezableLine line = pair.line;
+        Flow frozen = flow(hub, pair.far);
         Flow healthy = flow(hub, keep(EmbeddedServer.start(Kind.LEAF.soliciting(hub, ""))));
         line.freeze();
         CompletableFuture<Void> paused = burst(i -> frozen.publish());
         awaitFull(hub);
 
-        CompletableFuture<Void> burst = burst(i -> healthy.publish());
+        for (int i = 0; i < COUNT; i++) {
+            healthy.publish();
+            if (i % 50 == 49) {
+                expectMessages(healthy.subscriber, 50);
+            }
+        }
 
-        healthy.expectAll();
-        assertThat(burst).succeedsWithin(Await.LIMIT);
         line.thaw();
         frozen.expectAll();
         assertThat(paused).succeedsWithin(Await.LIMIT);
@@ -161,7 +165,7 @@ class FullLinkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ROUTE", "LEAF"})
+    @ValueSource(strings = {"ROUTE", "TLS_ROUTE"})
     void shouldNotDeadlockWhenBothServersAreFull(Kind kind) {
         EmbeddedServer far = keep(EmbeddedServer.start(
                 kind.accepting("compression: off") + LONG_DEADLINE, new SmallDirectMemory(4 * DIRECT_BYTES)));
@@ -355,9 +359,7 @@ class FullLinkTest {
 
     @Test
     void shouldPauseTheLinkFromWhichTheMessagesArrive() {
-        EmbeddedServer hub = startSmall(Kind.LEAF.accepting("compression: off") + LONG_DEADLINE);
-        FreezableLine line = keep(new FreezableLine(hub.leafNodePort()));
-        Pair pair = new Pair(hub, line, keep(EmbeddedServer.start(solicitingOver(line, Kind.LEAF, hub, ""))));
+        Pair pair = link(Kind.ROUTE, "", Kind.LEAF.accepting("compression: off") + LONG_DEADLINE);
         Flow flow = flow(keep(EmbeddedServer.start(Kind.LEAF.soliciting(pair.near, ""))), pair.far);
 
         assertWaits(pair, flow, i -> flow.publish());
@@ -380,6 +382,53 @@ class FullLinkTest {
         other.publish();
 
         expectMessages(other.subscriber, 1);
+    }
+
+    @Test
+    void shouldDeliverABurstThatFitsToALeafNode() {
+        Pair pair = hub("");
+        Flow flow = flow(pair.near, pair.far);
+        int fitting = (int) (BUDGET / SIZE);
+        pair.line.freeze();
+
+        for (int i = 0; i < fitting; i++) {
+            flow.publish();
+        }
+
+        flow.publisher.expectSilenceUntilPong();
+        pair.line.thaw();
+        expectMessages(flow.subscriber, fitting);
+        assertNoLinkClosed(pair.near);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CONSUMER.CREATE.S {'stream_name':'S','config':{'deliver_subject':'INBOX','ack_policy':'none'}}",
+                "CONSUMER.MSG.NEXT.S.C {'batch':500}",
+                "DIRECT.GET.S {'seq':1,'batch':500,'max_bytes':100000000}"
+            })
+    void shouldNotCloseALeafNodeForWhatItReadsFromAStream(String request) {
+        Pair pair = hub(jetStream());
+        Flow flow = flow(pair.near, pair.far);
+        fillStream(flow.publisher);
+        String[] parts = request.replace("INBOX", flow.subject).split(" ", 2);
+        pair.line.freeze();
+
+        ask(flow.publisher, parts[0], request.contains("INBOX") ? "nobody" : flow.subject, parts[1]);
+
+        keepTimeRunning(pair.near);
+        Await.until("a backlog", () -> pending(pair.near) > BUDGET / 4);
+        assertServesLocalClients(pair.near);
+        pair.line.thaw();
+        flow.expectAll();
+        assertNoLinkClosed(pair.near);
+    }
+
+    private Pair hub(String conf) {
+        EmbeddedServer hub = startSmall(Kind.LEAF.accepting("compression: off") + LONG_DEADLINE + conf);
+        FreezableLine line = keep(new FreezableLine(hub.leafNodePort()));
+        return new Pair(hub, line, keep(EmbeddedServer.start(solicitingOver(line, Kind.LEAF, hub, ""))));
     }
 
     private void assertWaits(Pair pair, Flow flow, IntConsumer publish) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.conformance.RawClient;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
 import java.io.IOException;
@@ -52,6 +53,25 @@ class OutOfMemoryHealthTest {
             assertThat(after.statusCode()).isEqualTo(503);
             assertThat(after.body()).contains("memory ran out at 2026-01-02T03:04:05Z (Java heap space)");
             assertThat(later.statusCode()).isEqualTo(200);
+        } finally {
+            broker.stop();
+        }
+    }
+
+    @Test
+    void shouldLearnOfAnErrorThatIsCaughtWhileAMessageIsStaged() throws Exception {
+        NatsBroker broker = NatsBroker.builder()
+                .options(BrokerOptions.builder()
+                        .host("127.0.0.1")
+                        .port(0)
+                        .monitor(monitor -> monitor.httpPort(-1))
+                        .build())
+                .start();
+        try (RawClient client = RawClient.connect(broker.port()).expectSilenceUntilPong()) {
+            broker.view().clients().open().iterator().next().link().outOfMemory(new OutOfMemoryError("Direct buffer"));
+
+            client.readUntilClosed();
+            assertThat(health(broker).body()).contains("memory ran out", "Direct buffer");
         } finally {
             broker.stop();
         }

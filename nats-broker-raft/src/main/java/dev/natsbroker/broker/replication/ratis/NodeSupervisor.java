@@ -182,6 +182,7 @@ final class NodeSupervisor implements RaftNode.Owner {
     }
 
     private void report(Throwable cause) {
+        group.host.log().caught(cause);
         String advice = cause instanceof DiskFullException
                 ? "Free some space"
                 : cause instanceof IOException ? "Check the disk" : "Please report this";

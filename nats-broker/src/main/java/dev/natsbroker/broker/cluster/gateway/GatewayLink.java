@@ -114,7 +114,7 @@ final class GatewayLink implements LinkedSink {
         try {
             write(target, message, from, queues);
         } catch (OutOfMemoryError e) {
-            link.outOfMemory();
+            link.outOfMemory(e);
             return false;
         }
         account.traffic().countSent(ConnectionKind.GATEWAY, 1, message.bodyLength(), batch);

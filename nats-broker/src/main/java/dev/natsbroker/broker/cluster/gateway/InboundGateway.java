@@ -8,6 +8,7 @@ import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerFigures;
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.link.LinkRole;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -23,7 +24,6 @@ import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
 import dev.natsbroker.broker.subject.Subjects;
-import dev.natsbroker.broker.vitals.LinkLosses;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -140,7 +140,7 @@ final class InboundGateway extends Gateway {
         verifiesSenders = said.is(PeerHandshake.VERIFIES_SENDERS);
         gateways.joined(this, name, said.texts("gateway_urls"));
         introduceAgain(); // a server may have joined during the handshake
-        connection.established(LinkLosses.Kind.GATEWAY, said.serverId(), said.serverName());
+        connection.established(LinkRole.GATEWAY, said.serverId(), said.serverName());
         gateways.accounts().all().forEach(this::announce);
         connection.ping();
         connection.flush();

@@ -7,13 +7,13 @@ import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.RemoteInterest;
 import dev.natsbroker.broker.cluster.UnknownAccounts;
 import dev.natsbroker.broker.config.ServerLogin;
+import dev.natsbroker.broker.link.LinkRole;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.QueueRetry;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.subject.Subjects;
-import dev.natsbroker.broker.vitals.LinkLosses;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +99,7 @@ final class OutboundGateway extends Gateway {
         cluster.learn(said.texts("gateway_urls"));
         cluster.connection(this);
         gateways.ranksChanged();
-        connection.established(LinkLosses.Kind.GATEWAY, said.serverId(), said.serverName());
+        connection.established(LinkRole.GATEWAY, said.serverId(), said.serverName());
         connection.ping();
         connection.flush();
         connection.logInfo(

@@ -356,6 +356,11 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     }
 
     @Override
+    public void caught(Throwable failure) {
+        connection.caught(failure);
+    }
+
+    @Override
     public void onLoop(Runnable task) {
         connection.loop().tryExecute(task);
     }

@@ -313,7 +313,7 @@ final class LeafLink implements LinkedSink {
         try {
             stage(target, message, queues);
         } catch (OutOfMemoryError e) {
-            link.outOfMemory();
+            link.outOfMemory(e);
             return false;
         }
         peer.account().traffic().countSent(ConnectionKind.LEAF, 1, message.bodyLength(), batch);

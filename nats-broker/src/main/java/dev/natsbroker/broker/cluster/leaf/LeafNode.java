@@ -8,6 +8,7 @@ import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerSession;
 import dev.natsbroker.broker.config.AccountLimits;
+import dev.natsbroker.broker.link.LinkRole;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -19,7 +20,6 @@ import dev.natsbroker.broker.refusal.Refusal;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.subject.Subjects;
-import dev.natsbroker.broker.vitals.LinkLosses;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +104,8 @@ abstract class LeafNode extends PeerSession {
         LeafLink made = new LeafLink(this, peer);
         link = made;
         nodes.established(this);
-        connection.established(LinkLosses.Kind.LEAFNODE, peer.info().serverId(), peer.name());
+        LinkRole role = isSolicited() && peer.isHub() ? LinkRole.UPLINK : LinkRole.LEAF_NODE;
+        connection.established(role, peer.info().serverId(), peer.name());
         connection.flush(); // flush the earlier lines first
         connection.send(("LS+ " + nodes.loopDetection(peer.account()) + "\r\n").getBytes(StandardCharsets.US_ASCII));
         made.announceTo(new InterestAnnouncer(connection, made.limits()::lineMax));

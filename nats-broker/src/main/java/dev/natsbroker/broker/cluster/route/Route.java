@@ -11,6 +11,7 @@ import dev.natsbroker.broker.cluster.PeerSession;
 import dev.natsbroker.broker.cluster.RemoteInterest;
 import dev.natsbroker.broker.cluster.UnknownAccounts;
 import dev.natsbroker.broker.config.CompressionOptions;
+import dev.natsbroker.broker.link.LinkRole;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerGrammar;
@@ -18,7 +19,6 @@ import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.subject.Subjects;
-import dev.natsbroker.broker.vitals.LinkLosses;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -216,7 +216,7 @@ final class Route extends PeerSession {
             sendDigests();
         }
         PeerHandshake said = Objects.requireNonNull(peer);
-        connection.established(LinkLosses.Kind.ROUTE, said.serverId(), said.serverName());
+        connection.established(LinkRole.ROUTE, said.serverId(), said.serverName());
         // INFO goes first, and before decoding resumes: a request could otherwise overtake the interest in its reply.
         connection.flush();
         applyPermissions(); // of a reload during the handshake

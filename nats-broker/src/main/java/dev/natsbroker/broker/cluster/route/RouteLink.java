@@ -158,7 +158,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
         try {
             write(target, message, from, queues);
         } catch (OutOfMemoryError e) {
-            link.outOfMemory();
+            link.outOfMemory(e);
             return false;
         }
         account.traffic().countSent(ConnectionKind.ROUTE, 1, message.bodyLength(), batch);
@@ -200,7 +200,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
         try {
             messages.append(target, message, NO_QUEUES);
         } catch (OutOfMemoryError e) {
-            link.outOfMemory();
+            link.outOfMemory(e);
             return;
         }
         target.countAs(message, count, bodyBytes);

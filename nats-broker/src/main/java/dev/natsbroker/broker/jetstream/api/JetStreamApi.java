@@ -313,6 +313,9 @@ public final class JetStreamApi {
         if (cause instanceof GoJsonException syntax) {
             return JetStreamError.INVALID_JSON.with(String.valueOf(syntax.getMessage()));
         }
+        if (cause != null) {
+            context.log().caught(cause);
+        }
         context.log()
                 .refused(
                         Level.ERROR,

@@ -212,6 +212,7 @@ final class JournalRestart {
     }
 
     private void postpone(Throwable cause) {
+        setup.log().caught(cause);
         String problem = cause.toString();
         if (!problem.equals(lastProblem)) {
             setup.log()

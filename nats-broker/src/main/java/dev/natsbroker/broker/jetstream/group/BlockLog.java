@@ -37,6 +37,9 @@ final class BlockLog implements SharedLog, LogWindow {
         /** A store has failed. Called on any thread, perhaps in the middle of a change. */
         void failed(Throwable cause);
 
+        /** See {@link dev.natsbroker.broker.runtime.ServerLog#caught}. Any thread. */
+        default void caught(Throwable failure) {}
+
         /** See {@link BlockLog#eraseEntries}. Called on any thread while a store is opened. */
         void erased();
 
@@ -332,6 +335,11 @@ final class BlockLog implements SharedLog, LogWindow {
     @Override
     public boolean hasFailed() {
         return hasFailed;
+    }
+
+    @Override
+    public void caught(Throwable failure) {
+        listener.caught(failure);
     }
 
     @Override

@@ -511,6 +511,11 @@ final class GroupStores implements BlockLog.Listener {
     }
 
     @Override
+    public void caught(Throwable failure) {
+        context.log().caught(failure);
+    }
+
+    @Override
     public void erased() {
         replica.eraseLog();
     }

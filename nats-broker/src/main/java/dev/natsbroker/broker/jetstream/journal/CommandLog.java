@@ -65,6 +65,9 @@ public interface CommandLog {
     /** Notifies the log that a store has failed and accepts no more changes. Any thread may call it. */
     default void assetFailed(Throwable cause) {}
 
+    /** See {@link dev.natsbroker.broker.runtime.ServerLog#caught}. Any thread. */
+    default void caught(Throwable failure) {}
+
     /** Whether other servers hold replicas of the stores. If so, a store does not discard damaged data but marks it as missing, to be repaired. */
     default boolean hasReplicas() {
         return false;

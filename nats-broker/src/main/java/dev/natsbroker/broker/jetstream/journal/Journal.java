@@ -221,6 +221,11 @@ public final class Journal implements SharedLog {
     }
 
     @Override
+    public void caught(Throwable failure) {
+        setup.listener().caught(failure);
+    }
+
+    @Override
     public void fail(String operation, Throwable cause) {
         status.fail(operation, cause);
     }

@@ -14,6 +14,9 @@ public interface LogListener {
      */
     void failed(JournalFailedException failure);
 
+    /** See {@link dev.natsbroker.broker.runtime.ServerLog#caught}. Any thread. */
+    default void caught(Throwable failure) {}
+
     /** The entries so far are about to be written, perhaps in the middle of a batch: the last chance to append what belongs to them. */
     default void beforeWrite() {}
 

@@ -379,6 +379,7 @@ public final class Replica {
 
     /** Reloads the state because it can no longer be trusted, with another server's manifest if {@code failure} says that its own is damaged. */
     public void fail(Throwable failure) {
+        context.log().caught(failure);
         Throwable cause = Retries.causeOf(failure);
         if (cause instanceof CompactedException forgotten) {
             wantCopy(forgotten.index());

@@ -29,7 +29,10 @@ public enum FindingKind {
     SERVER_REMOVED("servers", "a removed server still runs", ""),
     GATEWAY_MISSING("servers", "", "a peer is down, or this server is [cut off](#a-server-that-is-cut-off) from it"),
     HUB_MISSING("servers", "a leaf node connection is down", ""),
-    SERVER_SLOW("servers", "a quarter of `max_pending` is used, or a server is late with its own heartbeats", ""),
+    SERVER_SLOW(
+            "servers",
+            "a quarter of `max_pending` is used, a link pauses publishers, or a server is late with its own heartbeats",
+            ""),
     CONFIG_NOT_APPLIED(
             "servers",
             "a [change](#configuration-and-certificates) is not in effect",
@@ -108,7 +111,10 @@ public enum FindingKind {
     MQTT_QUEUE_FULL("consumers", "an MQTT [queue](../mqtt.md#queues) recently dropped messages", ""),
     DEAD_LETTERS_NOT_STORED("consumers", "", "dead letters cannot be stored"),
     DEAD_LETTERS("dead-letters", "a stream holds dead letters", ""),
-    CLIENT_SLOW("connections", "a quarter of `max_pending` is used, or a server is late with its own heartbeats", ""),
+    CLIENT_SLOW(
+            "connections",
+            "a quarter of `max_pending` is used, a link pauses publishers, or a server is late with its own heartbeats",
+            ""),
     CLIENT_DROPPED("connections", "recent [refusals](refusals.md)", ""),
     PAYLOAD_TOO_LARGE("connections", "recent [refusals](refusals.md)", ""),
     PERMISSION_DENIED("connections", "recent [refusals](refusals.md)", ""),

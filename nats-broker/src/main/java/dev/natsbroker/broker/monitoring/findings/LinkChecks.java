@@ -70,6 +70,18 @@ record LinkChecks(Inspection inspection, ServersView servers) {
     private void speed() {
         String remedy = "Check the network between the servers, and the load of the receiver.";
         for (PeerFigures peer : ConnectedServers.of(servers)) {
+            if (peer.pausedSeconds() > 0) {
+                inspection.add(inspection
+                        .server()
+                        .part(peer.serverName())
+                        .warning(FindingKind.SERVER_SLOW, "pauses the publishers that send to " + peer.serverName())
+                        .because("The connection to " + peer.serverName() + " at " + peer.ip() + " has been full for "
+                                + peer.pausedSeconds()
+                                + " s. That also delays the other subscribers of these publishers.")
+                        .remedy(remedy));
+            }
+        }
+        for (PeerFigures peer : ConnectedServers.of(servers)) {
             if (ConnectionChecks.isMuch(peer.pendingBytes(), inspection.view())) {
                 inspection.add(inspection
                         .server()

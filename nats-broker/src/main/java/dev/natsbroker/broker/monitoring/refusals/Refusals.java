@@ -4,6 +4,7 @@ import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.refusal.Refusal;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import java.util.List;
@@ -21,6 +22,7 @@ public final class Refusals implements ServerLog {
 
     private final ServerLog log;
     private final BrokerClock clock;
+    private final MemoryWatch memory;
     private final Map<RefusalCause, CauseCounts> byCause = new ConcurrentHashMap<>();
     private final AtomicBoolean isSummaryDue = new AtomicBoolean();
     private volatile @Nullable Lane summaries;
@@ -28,6 +30,17 @@ public final class Refusals implements ServerLog {
     public Refusals(ServerLog log, BrokerClock clock) {
         this.log = log;
         this.clock = clock;
+        this.memory = new MemoryWatch(clock);
+    }
+
+    /** Knows of the failures that were {@link #caught}. */
+    public MemoryWatch memory() {
+        return memory;
+    }
+
+    @Override
+    public void caught(Throwable failure) {
+        memory.note(failure);
     }
 
     /** From now on, {@code lane} reports once a minute how many lines were left out. */

@@ -128,6 +128,7 @@ public final class MqttLoop {
         try {
             task.run();
         } catch (RuntimeException | OutOfMemoryError e) {
+            log().caught(e);
             log().refused(Level.ERROR, RefusalCause.INTERNAL_ERROR.of("MQTT task failed: " + e));
         }
         context.batch().flushIfWide();

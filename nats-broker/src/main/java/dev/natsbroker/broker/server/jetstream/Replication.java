@@ -77,12 +77,20 @@ final class Replication implements AutoCloseable {
     }
 
     private static OperatorLog operatorLogOf(ServerLog log) {
-        return (level, text) -> {
-            switch (level) {
-                case ERROR -> log.error(text);
-                case WARNING -> log.warn(text);
-                case INFO -> log.info(text);
-                default -> log.debug(text);
+        return new OperatorLog() {
+            @Override
+            public void write(System.Logger.Level level, String text) {
+                switch (level) {
+                    case ERROR -> log.error(text);
+                    case WARNING -> log.warn(text);
+                    case INFO -> log.info(text);
+                    default -> log.debug(text);
+                }
+            }
+
+            @Override
+            public void caught(Throwable failure) {
+                log.caught(failure);
             }
         };
     }

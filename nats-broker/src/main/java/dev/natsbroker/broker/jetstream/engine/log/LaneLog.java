@@ -249,9 +249,15 @@ public final class LaneLog implements LogListener {
 
     @Override
     public void failed(JournalFailedException cause) {
+        caught(cause);
         failure = cause.getMessage() + ": " + cause.getCause();
         commits().fail(FailureText.storeFailed(cause));
         serverLog.fatal("JetStream: " + failure);
+    }
+
+    @Override
+    public void caught(Throwable failure) {
+        serverLog.caught(failure);
     }
 
     @Override
@@ -353,6 +359,14 @@ public final class LaneLog implements LogListener {
         public boolean hasFailed() {
             SharedLog own = log;
             return own == null || own.hasFailed();
+        }
+
+        @Override
+        public void caught(Throwable failure) {
+            SharedLog own = log;
+            if (own != null) {
+                own.caught(failure);
+            }
         }
 
         @Override

@@ -125,6 +125,7 @@ final class Compaction {
             memory.whileHolding(
                     longest + 2L * outputBytes + ENTRY_BYTES * (last - first + 1), () -> rewrite(context.disk()));
         } catch (DiskFullException | OutOfMemoryError e) {
+            context.log().caught(e);
             result = null; // another checkpoint will retry
             nothingLeft = false;
         } catch (IOException e) {
