@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads all selected messages of a bucket within the {@link BucketBudget}, or fails.
@@ -20,19 +21,29 @@ public final class BucketListing<T> extends ResumingWatch {
     private final SnapshotCollector<T> collector = new SnapshotCollector<>();
     private final BucketTarget target;
     private final ConsumerConfiguration selection;
+    private final @Nullable ValueSizes sizes;
     private final Function<Message, T> reader;
 
-    private BucketListing(BucketTarget target, ConsumerConfiguration selection, Function<Message, T> reader) {
+    private BucketListing(
+            BucketTarget target,
+            ConsumerConfiguration selection,
+            @Nullable ValueSizes sizes,
+            Function<Message, T> reader) {
         super(false);
         this.target = target;
         this.selection = selection;
+        this.sizes = sizes;
         this.reader = reader;
     }
 
     /** Blocks until the last message has arrived. */
-    public static <T> List<T> read(BucketTarget target, ConsumerConfiguration selection, Function<Message, T> reader)
+    public static <T> List<T> read(
+            BucketTarget target,
+            ConsumerConfiguration selection,
+            @Nullable ValueSizes sizes,
+            Function<Message, T> reader)
             throws IOException, InterruptedException {
-        try (BucketListing<T> listing = new BucketListing<>(target, selection, reader)) {
+        try (BucketListing<T> listing = new BucketListing<>(target, selection, sizes, reader)) {
             listing.start();
             ByteTurns windows = BucketBudget.of(target.connection()).windows();
             return listing.collector.await(
@@ -51,6 +62,11 @@ public final class BucketListing<T> extends ResumingWatch {
                     collector::endOfData);
             return true;
         });
+    }
+
+    @Override
+    protected @Nullable ValueSizes sizes() {
+        return sizes;
     }
 
     /** A listing does not move to another connection. */

@@ -30,6 +30,13 @@ public record BucketTarget(
         String stream,
         Connection connection,
         @Nullable JetStreamOptions options) {
+    private record Stream(String name, @Nullable String api) implements ByteTurns.Party {}
+
+    /** Identifies the bucket among those of its connection. */
+    public ByteTurns.Party party() {
+        return new Stream(stream, options == null || options.isDefaultPrefix() ? null : options.getPrefix());
+    }
+
     /** A call to the client library. */
     @FunctionalInterface
     public interface Call<T extends @Nullable Object> {

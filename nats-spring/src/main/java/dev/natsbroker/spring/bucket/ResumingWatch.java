@@ -13,6 +13,7 @@ import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.StreamInfo;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -42,9 +43,6 @@ public abstract class ResumingWatch implements AutoCloseable {
 
     private static final long RETRY_MILLIS = 250;
 
-    /** What a server sends to a new consumer before it waits for flow control, apart from one more message. */
-    private static final long FIRST_WINDOW_BYTES = 2 << 20;
-
     private final boolean updatesOnly;
     private final ReentrantLock delivery = new ReentrantLock();
     private final ReentrantLock beginning = new ReentrantLock();
@@ -70,6 +68,11 @@ public abstract class ResumingWatch implements AutoCloseable {
 
     /** Called once per interruption when the watch cannot resume yet and is retrying. */
     protected abstract void onInterruption(NatsException reason);
+
+    /** What is known of the sizes of the bucket's values; null for nothing. */
+    protected @Nullable ValueSizes sizes() {
+        return null;
+    }
 
     /** Starts the watch; without a thread of its own if it has a pace. */
     public final void start(@Nullable WatchPace wanted) {
@@ -169,7 +172,7 @@ public abstract class ResumingWatch implements AutoCloseable {
             consumer.deliverPolicy(DeliverPolicy.ByStartSequence).startSequence(from);
         }
         WatchSubscription opened = new WatchSubscription(
-                connection,
+                target,
                 pace,
                 message -> deliver(number, message.metaData().streamSequence(), () -> onChange.accept(message)),
                 () -> deliver(number, onCurrent),
@@ -191,15 +194,20 @@ public abstract class ResumingWatch implements AutoCloseable {
     }
 
     /** The response arrives behind what earlier consumers have sent, so only a few first windows are in transit at a time. */
-    private static ConsumerInfo createInTurn(BucketTarget target, StreamInfo stream, ConsumerConfiguration consumer)
+    private ConsumerInfo createInTurn(BucketTarget target, StreamInfo stream, ConsumerConfiguration consumer)
             throws IOException, JetStreamApiException {
         Connection connection = target.connection();
-        long bytes = Math.min(stream.getStreamState().getByteCount(), FIRST_WINDOW_BYTES + connection.getMaxPayload());
+        long maxPayload = connection.getMaxPayload();
+        ValueSizes sizes =
+                Objects.requireNonNullElseGet(sizes(), () -> new ValueSizes(maxPayload, stream.getConfiguration()));
         ByteTurns.Turn turn;
         try {
             turn = BucketBudget.of(connection)
-                    .reads()
-                    .await(() -> bytes, connection.getOptions().getConnectionTimeout());
+                    .starts()
+                    .await(
+                            target.party(),
+                            () -> FirstWindow.bytes(stream, consumer, sizes, maxPayload),
+                            connection.getOptions().getConnectionTimeout());
         } catch (InterruptedException e) {
             throw new IOException(e);
         }

@@ -17,6 +17,7 @@ final class WatchFlow {
 
     private final Connection connection;
     private final ByteTurns windows;
+    private final ByteTurns.Party bucket;
     private final AtomicReference<ByteTurns.@Nullable Turn> turn = new AtomicReference<>();
     private volatile String answered = "";
     private volatile boolean hasBacklog;
@@ -25,8 +26,9 @@ final class WatchFlow {
     /** When the turn began or a message arrived, in real time. */
     private volatile long activeNanos;
 
-    WatchFlow(Connection connection) {
-        this.connection = connection;
+    WatchFlow(BucketTarget target) {
+        this.connection = target.connection();
+        this.bucket = target.party();
         this.windows = BucketBudget.of(connection).windows();
     }
 
@@ -47,7 +49,7 @@ final class WatchFlow {
             return;
         }
         answered = subject;
-        ByteTurns.Turn next = hasBacklog ? windows.take(() -> 1) : null;
+        ByteTurns.Turn next = hasBacklog ? windows.take(bucket, () -> 1) : null;
         end(turn.getAndSet(next));
         if (next == null) {
             send(subject);

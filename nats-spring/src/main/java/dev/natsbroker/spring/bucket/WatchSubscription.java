@@ -56,17 +56,17 @@ final class WatchSubscription {
      * @param onLost called at most once, after which nothing is delivered; must not block
      */
     WatchSubscription(
-            Connection connection,
+            BucketTarget target,
             @Nullable WatchPace pace,
             Consumer<Message> onChange,
             Runnable onCurrent,
             Runnable onLost) {
-        this.connection = connection;
+        this.connection = target.connection();
         this.onChange = onChange;
         this.onCurrent = onCurrent;
         this.onLost = onLost;
         this.inbox = connection.createInbox();
-        this.flow = new WatchFlow(connection);
+        this.flow = new WatchFlow(target);
         this.paced = pace == null ? null : new PacedInbox(connection, inbox, pace, flow, this::onMessage);
         this.dispatcher = pace == null ? subscribeOnOwnThread() : null;
     }

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.kv;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.ResumingWatch;
+import dev.natsbroker.spring.bucket.ValueSizes;
 import dev.natsbroker.spring.support.converter.SchemaWait;
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -59,6 +60,12 @@ final class KeyWatch<T> extends ResumingWatch implements BucketWatch {
                 .filterSubjects(filters.stream().map(filter -> prefix + filter).toList())
                 .headersOnly(options.contains(KeyValueWatchOption.META_ONLY))
                 .deliverPolicy(history ? DeliverPolicy.All : DeliverPolicy.LastPerSubject);
+    }
+
+    @Override
+    protected @Nullable ValueSizes sizes() {
+        OpenBucket open = template.ifOpen(bucketName);
+        return open == null ? null : open.sizes();
     }
 
     @Override

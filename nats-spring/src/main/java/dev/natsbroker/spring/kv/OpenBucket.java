@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketListing;
 import dev.natsbroker.spring.bucket.BucketTarget;
+import dev.natsbroker.spring.bucket.ValueSizes;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.client.LastMessages;
@@ -52,6 +53,7 @@ final class OpenBucket {
     private final JetStream jetStream;
     private final KeyValueConfiguration configuration;
     private final String writePrefix;
+    private final ValueSizes sizes;
     private final ValueReads reads;
 
     private OpenBucket(BucketTarget target, KeyValueOptions options)
@@ -62,8 +64,8 @@ final class OpenBucket {
         this.jetStream = target.connection().jetStream(target.options());
         this.configuration = keyValue.getStatus().getConfiguration();
         this.writePrefix = writePrefix(target, configuration.getMirror());
-        this.reads = new ValueReads(
-                target.connection(), configuration.getBackingConfig(), requestTimeout(), NatsClock.system()::nanoTime);
+        this.sizes = new ValueSizes(target.connection().getMaxPayload(), configuration.getBackingConfig());
+        this.reads = new ValueReads(target.connection(), sizes, requestTimeout(), NatsClock.system()::nanoTime);
     }
 
     static OpenBucket open(Connection connection, String bucket, KeyValueOptions options) {
@@ -83,6 +85,10 @@ final class OpenBucket {
 
     KeyValue keyValue() {
         return keyValue;
+    }
+
+    ValueSizes sizes() {
+        return sizes;
     }
 
     ValueReads reads() {
@@ -175,7 +181,13 @@ final class OpenBucket {
                 .headersOnly(headersOnly)
                 .deliverPolicy(policy)
                 .build();
-        return BucketListing.read(target, selection, KeyValueEntry::new);
+        return BucketListing.read(target, selection, sizes, message -> {
+            KeyValueEntry entry = new KeyValueEntry(message);
+            if (!headersOnly) {
+                sizes.returned(entry.getDataLen());
+            }
+            return entry;
+        });
     }
 
     /** Writes a value unless the key has one. */
@@ -210,6 +222,7 @@ final class OpenBucket {
     long write(String key, byte[] value, long expectedRevision, @Nullable Duration timeToLive)
             throws IOException, JetStreamApiException {
         requireSize(key, value);
+        sizes.written(value.length);
         PublishOptions.Builder options = PublishOptions.builder().streamTimeout(requestTimeout());
         if (expectedRevision != ANY_REVISION) {
             options.expectedLastSubjectSequence(expectedRevision);

@@ -2,10 +2,10 @@ package dev.natsbroker.spring.kv;
 
 import dev.natsbroker.spring.bucket.BucketBudget;
 import dev.natsbroker.spring.bucket.ByteTurns;
+import dev.natsbroker.spring.bucket.ValueSizes;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.api.KeyValueEntry;
-import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,20 +15,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the values of one bucket in turns. A value's size is unknown until it arrives, so a read counts as the largest possible value at first,
- * and as less while values are small. It never counts as less than a quarter, so that the connection survives if all values in flight turn out
- * to be large.
+ * Reads the values of one bucket in turns.
  *
- * <p>While a bucket's reads time out and none is answered, they count as empty. They would otherwise hold all turns, and a server that hangs
- * would stop the reads of every other bucket. Thread-safe.
+ * <p>While a bucket's reads time out and none is answered, it is silent, and has only a small allowance. The responses may still come, all at
+ * once, and a server that hangs must not stop the reads of other buckets. If those reads time out too, the waiting ones fail. Thread-safe.
  */
-final class ValueReads {
-    /** The highest {@code max_payload} that NATS recommends. Larger values count once they have been seen. */
-    private static final long LARGEST_MAX = 8 << 20;
-
-    /** Subject and headers. */
-    private static final long ENVELOPE_BYTES = 1024;
-
+final class ValueReads implements ByteTurns.Party {
     /** A blocking read. */
     interface Read {
         @Nullable
@@ -38,43 +30,32 @@ final class ValueReads {
     private final ByteTurns turns;
     private final Duration timeout;
     private final LongSupplier clock;
-    private final long least;
-
-    /** An estimate, so a lost update does no harm. */
-    private volatile long expected;
-
+    private final ValueSizes sizes;
     private volatile long answeredNanos;
     private volatile long silentUntilNanos;
 
     /** @param clock in real time, as the timeouts of requests */
-    ValueReads(Connection connection, StreamConfiguration stream, Duration timeout, LongSupplier clock) {
+    ValueReads(Connection connection, ValueSizes sizes, Duration timeout, LongSupplier clock) {
         this.turns = BucketBudget.of(connection).reads();
         this.timeout = timeout;
         this.clock = clock;
         this.answeredNanos = clock.getAsLong();
         this.silentUntilNanos = answeredNanos;
-        long largest = Math.min(
-                positiveOrLargest(connection.getMaxPayload()), positiveOrLargest(stream.getMaximumMessageSize()));
-        // Without direct gets, the value arrives in Base64.
-        this.expected = stream.getAllowDirect() ? largest : largest * 4 / 3;
-        this.least = expected / 4;
-    }
-
-    private static long positiveOrLargest(long limit) {
-        return limit > 0 ? Math.min(limit, LARGEST_MAX) : LARGEST_MAX;
+        this.sizes = sizes;
     }
 
     /** Blocks until it is the read's turn. Its timeout starts then. */
     @Nullable
     KeyValueEntry read(Read read) throws IOException, JetStreamApiException, InterruptedException {
-        ByteTurns.Turn turn = turns.await(this::bytes, timeout);
+        ByteTurns.Turn turn = turns.await(this, this::bytes, timeout);
         long sentNanos = clock.getAsLong();
+        boolean wasSilent = isSilent();
         try {
             KeyValueEntry entry = read.run();
             answered(turn, entry);
             return entry;
         } catch (IOException e) {
-            failed(sentNanos);
+            failed(sentNanos, wasSilent);
             throw e;
         } finally {
             turn.end(false);
@@ -84,7 +65,7 @@ final class ValueReads {
     /** Starts a read on {@code sender} in its turn. Cancelling the result leaves the queue; a read that was sent keeps its turn. */
     CompletableFuture<@Nullable KeyValueEntry> request(
             Supplier<CompletableFuture<@Nullable KeyValueEntry>> read, Executor sender) {
-        ByteTurns.Turn turn = turns.take(this::bytes);
+        ByteTurns.Turn turn = turns.take(this, this::bytes);
         CompletableFuture<?> begun = turn.begun();
         CompletableFuture<@Nullable KeyValueEntry> response = begun.thenComposeAsync(any -> send(read), sender);
         response.whenComplete((entry, failure) -> {
@@ -105,18 +86,22 @@ final class ValueReads {
 
     private CompletableFuture<@Nullable KeyValueEntry> send(Supplier<CompletableFuture<@Nullable KeyValueEntry>> read) {
         long sentNanos = clock.getAsLong();
+        boolean wasSilent = isSilent();
         return read.get().whenComplete((entry, failure) -> {
             if (failure != null) {
-                failed(sentNanos);
+                failed(sentNanos, wasSilent);
             }
         });
     }
 
     /** A read that fails early, as during an election, has not held its turn for long. */
-    private void failed(long sentNanos) {
+    private void failed(long sentNanos, boolean wasSilent) {
         long now = clock.getAsLong();
         if (now - sentNanos > timeout.toNanos() / 2 && sentNanos - answeredNanos >= 0) {
             silentUntilNanos = now + 2 * timeout.toNanos();
+            if (wasSilent) {
+                turns.dismiss(this, timeout);
+            }
         }
     }
 
@@ -124,13 +109,16 @@ final class ValueReads {
         long now = clock.getAsLong();
         answeredNanos = now;
         silentUntilNanos = now;
-        long before = expected;
-        expected = Math.max(entry == null ? 0 : entry.getDataLen(), before - before / 8);
+        sizes.returned(entry == null ? 0 : entry.getDataLen());
         turn.end(true);
     }
 
+    @Override
+    public boolean isSilent() {
+        return silentUntilNanos - clock.getAsLong() > 0;
+    }
+
     private long bytes() {
-        boolean isSilent = silentUntilNanos - clock.getAsLong() > 0;
-        return isSilent ? 0 : Math.max(least, expected) + ENVELOPE_BYTES;
+        return sizes.bytesOf(1);
     }
 }

@@ -81,7 +81,7 @@ final class ChunkPulls {
     void pull() throws IOException, JetStreamApiException, InterruptedException {
         while (requested < chunks && requested - taken <= batch && !mayBeRemoved()) {
             long count = Math.min(batch, chunks - requested);
-            ByteTurns.Turn turn = turns.await(() -> count * chunkBytes, timeout);
+            ByteTurns.Turn turn = turns.await(target.party(), () -> count * chunkBytes, timeout);
             if (mayBeRemoved()) {
                 turn.end(false);
                 return;

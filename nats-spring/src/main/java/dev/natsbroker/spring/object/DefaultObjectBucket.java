@@ -141,7 +141,7 @@ final class DefaultObjectBucket implements ObjectBucket, AsyncObjectBucket {
                 .filterSubject(NatsObjectStoreUtil.toMetaStreamSubject(name))
                 .deliverPolicy(DeliverPolicy.LastPerSubject)
                 .build();
-        return target.call("list objects", () -> BucketListing.read(target, latest, ObjectInfo::new)).stream()
+        return target.call("list objects", () -> BucketListing.read(target, latest, null, ObjectInfo::new)).stream()
                 .filter(info -> !info.isDeleted())
                 .collect(Collectors.toCollection(ArrayList::new));
     }

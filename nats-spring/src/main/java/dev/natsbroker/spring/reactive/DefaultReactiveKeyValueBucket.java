@@ -107,13 +107,12 @@ final class DefaultReactiveKeyValueBucket<T> implements ReactiveKeyValueBucket<T
 
     @Override
     public Flux<String> keys(String... filters) {
-        return ReactiveThreads.<List<String>>call(() -> bucket.keys(filters)).flatMapIterable(keys -> keys);
+        return ReactiveThreads.list(() -> bucket.keys(filters));
     }
 
     @Override
     public Flux<BucketEntry<T>> history(String key) {
-        return ReactiveThreads.<List<BucketEntry<T>>>call(() -> bucket.history(key))
-                .flatMapIterable(entries -> entries);
+        return ReactiveThreads.list(() -> bucket.history(key));
     }
 
     @Override

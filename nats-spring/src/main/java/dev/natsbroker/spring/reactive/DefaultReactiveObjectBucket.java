@@ -9,7 +9,6 @@ import io.nats.client.api.ObjectStoreWatchOption;
 import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
 import java.io.InputStream;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -93,7 +92,7 @@ final class DefaultReactiveObjectBucket implements ReactiveObjectBucket {
 
     @Override
     public Flux<ObjectInfo> list() {
-        return ReactiveThreads.<List<ObjectInfo>>call(bucket::list).flatMapIterable(objects -> objects);
+        return ReactiveThreads.list(bucket::list);
     }
 
     @Override

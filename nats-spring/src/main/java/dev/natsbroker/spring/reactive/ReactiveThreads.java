@@ -3,6 +3,7 @@ package dev.natsbroker.spring.reactive;
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.GrowingThreads;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,6 +36,9 @@ final class ReactiveThreads {
     /** Runs blocking calls. A call can wait for another, in the function of an update. */
     static final Executor CALLS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
 
+    /** Runs listings and histories, which take long. */
+    private static final Executor LISTINGS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
+
     /** Runs the application's code for the results of single calls, of which any number may be waiting. */
     private static final Executor RESULTS = SUBSCRIBERS.sibling(
             Math.min(RESULTS_MAX, Math.max(4, Runtime.getRuntime().availableProcessors())),
@@ -49,6 +53,11 @@ final class ReactiveThreads {
     /** Emits the result of a blocking call to the application; empty if it is null. */
     static <R> Mono<R> call(Callable<? extends @Nullable R> call) {
         return result(ReactiveThreads.<R>on(CALLS, call));
+    }
+
+    /** Emits the elements that a blocking listing returns. */
+    static <R> Flux<R> list(Callable<List<R>> listing) {
+        return result(ReactiveThreads.<List<R>>on(LISTINGS, listing)).flatMapIterable(elements -> elements);
     }
 
     static Mono<Void> run(Runnable call) {

@@ -8,14 +8,33 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class ByteTurnsTest {
-    private final ByteTurns turns = new ByteTurns(10);
+    private record Named(String name) implements ByteTurns.Party {}
+
+    private final ByteTurns.Party party = new Named("a");
+    private final ByteTurns turns = new ByteTurns(12, 10);
+
+    @Test
+    void shouldServeThePartyWithTheFewestBytesFirst() {
+        ByteTurns.Turn first = turns.take(party, () -> 5);
+        turns.take(party, () -> 5);
+        ByteTurns.Turn beyondItsShare = turns.take(party, () -> 1);
+        ByteTurns.Turn inTheReserve = turns.take(new Named("b"), () -> 3);
+        ByteTurns.Turn last = turns.take(new Named("c"), () -> 4);
+        assertThat(inTheReserve.begun()).isDone();
+        assertThat(turns.waiting()).isEqualTo(2);
+
+        first.end(true);
+
+        assertThat(last.begun()).isDone();
+        assertThat(beyondItsShare.begun()).isNotDone();
+    }
 
     @Test
     void shouldAdmitInOrderAndAnOversizedResponseAlone() {
         // given
-        ByteTurns.Turn first = turns.take(() -> 4);
-        ByteTurns.Turn oversized = turns.take(() -> 50);
-        ByteTurns.Turn small = turns.take(() -> 1);
+        ByteTurns.Turn first = turns.take(party, () -> 4);
+        ByteTurns.Turn oversized = turns.take(party, () -> 50);
+        ByteTurns.Turn small = turns.take(party, () -> 1);
         assertThat(oversized.begun()).isNotDone();
 
         // when
@@ -33,9 +52,9 @@ class ByteTurnsTest {
     void shouldReadTheSizeWhenTheTurnIsNext() {
         // given
         AtomicLong expected = new AtomicLong(10);
-        ByteTurns.Turn first = turns.take(expected::get);
-        turns.take(expected::get);
-        ByteTurns.Turn third = turns.take(expected::get);
+        ByteTurns.Turn first = turns.take(party, expected::get);
+        turns.take(party, expected::get);
+        ByteTurns.Turn third = turns.take(party, expected::get);
 
         // when
         expected.set(5);
@@ -48,9 +67,9 @@ class ByteTurnsTest {
     @Test
     void shouldAdmitTheNextWhenAWaitingTurnLeaves() {
         // given
-        turns.take(() -> 5);
-        ByteTurns.Turn leaving = turns.take(() -> 10);
-        ByteTurns.Turn next = turns.take(() -> 5);
+        turns.take(party, () -> 5);
+        ByteTurns.Turn leaving = turns.take(party, () -> 10);
+        ByteTurns.Turn next = turns.take(party, () -> 5);
 
         // when
         leaving.end(false);
@@ -62,12 +81,12 @@ class ByteTurnsTest {
     @Test
     void shouldStopWaitingWhenNothingIsAnswered() {
         // given
-        turns.take(() -> 5);
+        turns.take(party, () -> 5);
 
         // then
         assertThatIOException()
-                .isThrownBy(() -> turns.await(() -> 10, Duration.ofMillis(1)))
+                .isThrownBy(() -> turns.await(party, () -> 10, Duration.ofMillis(1)))
                 .withMessageContaining("no response");
-        assertThat(turns.take(() -> 5).begun()).isDone();
+        assertThat(turns.take(party, () -> 5).begun()).isDone();
     }
 }

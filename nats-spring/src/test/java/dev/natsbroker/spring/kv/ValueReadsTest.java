@@ -4,6 +4,7 @@ import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.bucket.ValueSizes;
 import io.nats.client.Connection;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.StreamConfiguration;
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ValueReadsTest {
     @RegisterExtension
@@ -31,7 +34,7 @@ class ValueReadsTest {
                 .allowDirect(true)
                 .maximumMessageSize(maxValueSize)
                 .build();
-        return new ValueReads(connection, stream, LIMIT, nanos::get);
+        return new ValueReads(connection, new ValueSizes(connection.getMaxPayload(), stream), LIMIT, nanos::get);
     }
 
     private List<CompletableFuture<@Nullable KeyValueEntry>> startReads(int maxValueSize) {
@@ -56,14 +59,37 @@ class ValueReadsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"1048576, -1, 11, 384", "8388608, -1, 1, 384", "67108864, -1, 1, 384", "8388608, 1048576, 11, 47"})
+    void shouldSendMoreWhileValuesAreSmall(long maxPayload, int maxValueSize, int atFirst, int later) {
+        StreamConfiguration stream = StreamConfiguration.builder()
+                .name("KV_pages")
+                .allowDirect(true)
+                .maximumMessageSize(maxValueSize)
+                .build();
+        startReads(new ValueReads(nats.connect(), new ValueSizes(maxPayload, stream), LIMIT, nanos::get));
+        assertThat(inFlight).hasSize(atFirst);
+
+        answer(200);
+
+        assertThat(inFlight).hasSize(later);
+    }
+
     @Test
-    void shouldSendMoreWhileValuesAreSmallButNoMoreThanTheServerCanBuffer() {
-        startReads(-1);
-        assertThat(inFlight).hasSize(11);
+    void shouldGiveASilentBucketASmallAllowanceAndThenFailItsQueue() {
+        List<CompletableFuture<@Nullable KeyValueEntry>> reads = startReads(-1);
 
-        answer(500);
+        nanos.addAndGet(LIMIT.toNanos());
+        for (int n = 0; n < 11; n++) {
+            fail();
+        }
+        assertThat(inFlight).hasSize(1);
+        assertThat(reads.get(999)).isNotDone();
 
-        assertThat(inFlight).hasSize(47);
+        nanos.addAndGet(LIMIT.toNanos());
+        fail();
+        assertThat(inFlight).isEmpty();
+        assertThat(reads).allMatch(CompletableFuture::isCompletedExceptionally);
     }
 
     private void fail() {
