@@ -17,6 +17,7 @@ import dev.natsbroker.spring.annotation.JetStreamHandler;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.KeyValueListener;
 import dev.natsbroker.spring.annotation.Subscribe;
+import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.kv.KeyValueOperations;
@@ -30,6 +31,7 @@ import io.nats.client.NUID;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
@@ -163,6 +165,42 @@ class PermissionsTest {
 
     private static Health health(ApplicationContext context) {
         return context.getBean("natsHealthContributor", HealthIndicator.class).health();
+    }
+
+    static class Stock {
+        @KeyValueListener(id = "stock", bucket = "stock")
+        void stock(String count) {}
+    }
+
+    @Test
+    void shouldWatchWithoutThePermissionToRemoveConsumers() throws Exception {
+        try (NatsBroker server = server("permissions { publish { deny: '$JS.API.CONSUMER.DELETE.>' } }")) {
+            application(Stock.class)
+                    .withPropertyValues(
+                            "nats.servers=" + server.clientUri(), "nats.jetstream.key-value-buckets.stock.history=1")
+                    .run(context -> {
+                        Connection connection = context.getBean(Connection.class);
+                        var stock = context.getBean(KeyValueOperations.class).bucket("stock", String.class);
+                        await().until(() -> !connection
+                                .jetStreamManagement()
+                                .getConsumerNames("KV_stock")
+                                .isEmpty());
+                        context.getBean(NatsListenerEndpointRegistry.class)
+                                .getContainers()
+                                .forEach(listener -> listener.stop());
+                        connection.flush(LIMIT);
+                        assertThat(connection.getLastError()).isNullOrEmpty();
+
+                        for (int n = 0; n < 3; n++) {
+                            stock.watch(List.of(">"), entry -> {}).close();
+                            connection.flush(LIMIT);
+                        }
+
+                        await().until(() -> health(context).getDetails().containsKey("denied"));
+                        assertThat(connection.getStatistics().getErrs()).isOne();
+                        assertThat(health(context).getDetails()).doesNotContainKey("permissions");
+                    });
+        }
     }
 
     @ParameterizedTest

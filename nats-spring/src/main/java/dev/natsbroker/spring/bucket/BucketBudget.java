@@ -13,10 +13,11 @@ import org.apiguardian.api.API;
  * @param reads for values and the chunks of objects
  * @param starts for the first window of a watch or listing
  * @param windows for the further windows of watches and listings, one at a time, because the server chooses their size
+ * @param consumers for calls that find a stream at its limit of consumers
  * @hidden
  */
 @API(status = API.Status.INTERNAL)
-public record BucketBudget(ByteTurns reads, ByteTurns starts, ByteTurns windows) {
+public record BucketBudget(ByteTurns reads, ByteTurns starts, ByteTurns windows, ConsumerPlaces consumers) {
     private static final long READS_SHARE = 12 << 20;
     private static final long STARTS_SHARE = 9 << 20;
 
@@ -31,6 +32,7 @@ public record BucketBudget(ByteTurns reads, ByteTurns starts, ByteTurns windows)
                 each -> new BucketBudget(
                         new ByteTurns(READS_SHARE + RESERVE, READS_SHARE),
                         new ByteTurns(STARTS_SHARE + RESERVE, STARTS_SHARE),
-                        new ByteTurns(1, 1)));
+                        new ByteTurns(1, 1),
+                        new ConsumerPlaces()));
     }
 }

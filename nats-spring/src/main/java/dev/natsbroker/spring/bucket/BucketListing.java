@@ -69,6 +69,11 @@ public final class BucketListing<T> extends ResumingWatch {
         return sizes;
     }
 
+    @Override
+    protected boolean isBrief() {
+        return true;
+    }
+
     /** A listing does not move to another connection. */
     @Override
     protected CompletableFuture<Connection> whenConnected() {

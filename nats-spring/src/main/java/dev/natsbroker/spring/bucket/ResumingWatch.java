@@ -53,6 +53,7 @@ public abstract class ResumingWatch implements AutoCloseable {
     private final ConnectionListener listener = new Reconnections();
     private final StreamPosition position = new StreamPosition();
     private volatile boolean closed;
+    private volatile boolean removesConsumers = true;
     private volatile @Nullable WatchPace pace;
 
     /** Creates an unstarted watch; {@code updatesOnly} skips the entries that exist when it first starts. */
@@ -72,6 +73,16 @@ public abstract class ResumingWatch implements AutoCloseable {
     /** What is known of the sizes of the bucket's values; null for nothing. */
     protected @Nullable ValueSizes sizes() {
         return null;
+    }
+
+    /** Whether it ends without the application's doing. */
+    protected boolean isBrief() {
+        return false;
+    }
+
+    /** For a listener, whose permissions do not include removing consumers. The server removes them after five seconds. */
+    public final void leaveConsumersToServer() {
+        removesConsumers = false;
     }
 
     /** Starts the watch; without a thread of its own if it has a pace. */
@@ -177,8 +188,21 @@ public abstract class ResumingWatch implements AutoCloseable {
                 message -> deliver(number, message.metaData().streamSequence(), () -> onChange.accept(message)),
                 () -> deliver(number, onCurrent),
                 () -> resumeLater(connection));
+        TemporaryConsumer temporary;
         try {
-            ConsumerInfo created = createInTurn(target, stream, opened.configure(consumer));
+            temporary = createInTurn(target, stream, opened.configure(consumer));
+        } catch (IOException | JetStreamApiException | RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+        Runnable end = () -> {
+            if (removesConsumers) {
+                temporary.remove();
+            }
+            opened.close();
+        };
+        try {
+            ConsumerInfo created = temporary.info();
             if (number > 1 && from > 1 && position.follow(jetStream.getStreamInfo(target.stream()))) {
                 throw new NatsException(target.failure("resume a watch") + ": the bucket was replaced meanwhile");
             }
@@ -187,37 +211,30 @@ public abstract class ResumingWatch implements AutoCloseable {
             }
             opened.start(created.getCalculatedPending() > 0);
         } catch (IOException | JetStreamApiException | RuntimeException e) {
-            opened.close();
+            end.run();
             throw e;
         }
-        begun(opened::close);
+        begun(end);
     }
 
     /** The response arrives behind what earlier consumers have sent, so only a few first windows are in transit at a time. */
-    private ConsumerInfo createInTurn(BucketTarget target, StreamInfo stream, ConsumerConfiguration consumer)
+    private TemporaryConsumer createInTurn(BucketTarget target, StreamInfo stream, ConsumerConfiguration consumer)
             throws IOException, JetStreamApiException {
         Connection connection = target.connection();
         long maxPayload = connection.getMaxPayload();
         ValueSizes sizes =
                 Objects.requireNonNullElseGet(sizes(), () -> new ValueSizes(maxPayload, stream.getConfiguration()));
-        ByteTurns.Turn turn;
         try {
-            turn = BucketBudget.of(connection)
-                    .starts()
-                    .await(
-                            target.party(),
-                            () -> FirstWindow.bytes(stream, consumer, sizes, maxPayload),
-                            connection.getOptions().getConnectionTimeout());
+            TemporaryConsumer created = TemporaryConsumer.create(
+                    target,
+                    consumer,
+                    isBrief(),
+                    BucketBudget.of(connection).starts(),
+                    () -> FirstWindow.bytes(stream, consumer, sizes, maxPayload));
+            created.turn().end(true);
+            return created;
         } catch (InterruptedException e) {
             throw new IOException(e);
-        }
-        try {
-            ConsumerInfo created =
-                    connection.jetStreamManagement(target.options()).createConsumer(target.stream(), consumer);
-            turn.end(true);
-            return created;
-        } finally {
-            turn.end(false);
         }
     }
 

@@ -178,7 +178,7 @@ final class WatchSubscription {
         }
     }
 
-    /** Unsubscribes, which interrupts a running callback. The server removes the consumer when it has no subscriber. */
+    /** Unsubscribes, which interrupts a running callback. */
     void close() {
         lost.set(true);
         flow.close();

@@ -14,6 +14,7 @@ public final class ErrorCodes {
     public static final int NOT_LEADER = 10009;
     public static final int CONSUMER_NOT_FOUND = 10014;
     public static final int INSUFFICIENT_RESOURCES = 10023;
+    public static final int MAXIMUM_CONSUMERS = 10026;
     public static final int CONSUMER_OFFLINE = 10119;
     public static final int MEMORY_EXCEEDED = 10028;
     public static final int NO_MESSAGE = 10037;

@@ -1,9 +1,13 @@
 package dev.natsbroker.spring.object;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.bucket.BucketBudget;
 import dev.natsbroker.spring.bucket.BucketTarget;
+import dev.natsbroker.spring.bucket.ByteTurns;
+import io.nats.client.JetStreamApiException;
 import io.nats.client.api.ObjectInfo;
 import io.nats.client.support.Digester;
+import io.nats.client.support.NatsObjectStoreUtil;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -15,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads an object's chunks on demand, prefetching a few, and verifies size and digest at the end (ADR-20). Not thread-safe. */
 final class ChunkInputStream extends InputStream {
     private static final byte[] NONE = {};
+
+    /** The default size of a chunk. Without direct gets, it arrives in Base64. */
+    private static final long ONE_GET_MAX = 128 << 10;
 
     private final BucketTarget target;
     private final ObjectInfo info;
@@ -34,12 +41,36 @@ final class ChunkInputStream extends InputStream {
         this.timeout = target.connection().getOptions().getConnectionTimeout();
         try {
             this.digester = new Digester();
-            if (info.getChunks() > 0) {
+            byte[] only = info.getChunks() == 1 && info.getSize() <= ONE_GET_MAX
+                    ? target.<byte @Nullable []>call(action(), this::getOnlyChunk)
+                    : null;
+            if (only != null) {
+                accept(only);
+            } else if (info.getChunks() > 0) {
                 pull(openAfter(0));
             }
         } catch (NatsException | NoSuchAlgorithmException e) {
             close();
             throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Needs no consumer. Null if the chunk is not found, as on a replica that is behind. */
+    private byte @Nullable [] getOnlyChunk() throws IOException, InterruptedException {
+        String subject = NatsObjectStoreUtil.toChunkPrefix(target.bucket()) + info.getNuid();
+        ByteTurns.Turn turn =
+                BucketBudget.of(target.connection()).reads().await(target.party(), info::getSize, timeout);
+        try {
+            byte[] data = target.connection()
+                    .jetStreamManagement(target.options())
+                    .getLastMessage(target.stream(), subject)
+                    .getData();
+            turn.end(true);
+            return data;
+        } catch (JetStreamApiException e) {
+            return null;
+        } finally {
+            turn.end(false);
         }
     }
 
@@ -98,13 +129,17 @@ final class ChunkInputStream extends InputStream {
                 check();
                 return false;
             }
-            chunk = next();
-            position = 0;
-            chunksRead++;
-            bytesRead += chunk.length;
-            digester.update(chunk);
+            accept(next());
         }
         return true;
+    }
+
+    private void accept(byte[] next) {
+        chunk = next;
+        position = 0;
+        chunksRead++;
+        bytesRead += next.length;
+        digester.update(next);
     }
 
     /** Tries once more with a new consumer, because the server removes the consumer of a reader that pauses. */

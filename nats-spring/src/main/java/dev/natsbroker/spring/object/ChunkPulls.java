@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.bucket.BucketBudget;
 import dev.natsbroker.spring.bucket.BucketTarget;
 import dev.natsbroker.spring.bucket.ByteTurns;
+import dev.natsbroker.spring.bucket.TemporaryConsumer;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.client.SharedDispatcher;
 import dev.natsbroker.spring.client.pull.PullRequests;
@@ -20,6 +21,7 @@ import io.nats.client.api.ObjectInfo;
 import io.nats.client.support.NatsObjectStoreUtil;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -42,8 +44,11 @@ final class ChunkPulls {
     /** @param last the number of its last chunk */
     private record Pull(long last, CompletableFuture<Boolean> hasArrived) {}
 
-    private final BlockingQueue<Message> arrived = new LinkedBlockingQueue<>();
+    /** An empty element wakes a reader whose download was closed. */
+    private final BlockingQueue<Optional<Message>> arrived = new LinkedBlockingQueue<>();
+
     private final Queue<Pull> pulls = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Boolean> isComplete = new CompletableFuture<>();
     private final String name = NUID.nextGlobal();
     private final BucketTarget target;
     private final Connection connection;
@@ -55,6 +60,9 @@ final class ChunkPulls {
     private final long batch;
     private final String inbox;
     private final Runnable unsubscribe;
+    private volatile @Nullable TemporaryConsumer consumer;
+    private volatile CompletableFuture<Boolean> idle = new CompletableFuture<>();
+    private volatile boolean isClosed;
     private long sequence;
     private long requested;
     private long taken;
@@ -75,20 +83,23 @@ final class ChunkPulls {
         this.sequence = sequence;
         this.inbox = connection.createInbox();
         this.unsubscribe = SharedDispatcher.subscribe(connection, inbox, null, this::onMessage);
+        isComplete.thenRunAsync(unsubscribe, connection.getOptions().getExecutor()); // also if the reader never closes
     }
 
     /** Keeps up to two batches requested. Blocks until it is their turn. */
     void pull() throws IOException, JetStreamApiException, InterruptedException {
-        while (requested < chunks && requested - taken <= batch && !mayBeRemoved()) {
+        while (!isClosed && requested < chunks && requested - taken <= batch && !mayBeRemoved()) {
             long count = Math.min(batch, chunks - requested);
-            ByteTurns.Turn turn = turns.await(target.party(), () -> count * chunkBytes, timeout);
-            if (mayBeRemoved()) {
+            ByteTurns.Turn turn = requested == 0
+                    ? createConsumer(count)
+                    : turns.await(target.party(), () -> count * chunkBytes, timeout);
+            if (isClosed || mayBeRemoved()) {
                 turn.end(false);
                 return;
             }
             try {
                 send(count).whenComplete((hasArrived, failure) -> turn.end(Boolean.TRUE.equals(hasArrived)));
-            } catch (IOException | JetStreamApiException | RuntimeException e) {
+            } catch (RuntimeException e) {
                 turn.end(false);
                 throw e;
             }
@@ -99,14 +110,15 @@ final class ChunkPulls {
         return requested > 0 && NatsClock.system().nanoTime() - pulledNanos > IDLE_MAX.toNanos();
     }
 
-    private CompletableFuture<Boolean> send(long count) throws IOException, JetStreamApiException {
-        if (requested == 0) {
-            createConsumer(); // not before the turn, because the server removes an idle consumer
-        }
+    private CompletableFuture<Boolean> send(long count) {
+        removeWhenIdle();
         requested += count;
         pulledNanos = NatsClock.system().nanoTime();
         Pull pull = new Pull(requested, new CompletableFuture<>());
         pulls.add(pull);
+        if (isClosed) {
+            endPullsUpTo(Long.MAX_VALUE, false);
+        }
         Duration patience = timeout.multipliedBy(count);
         String api = JetStreamApi.options(target.options(), JetStreamOptions.defaultOptions())
                 .getPrefix();
@@ -120,8 +132,24 @@ final class ChunkPulls {
         return pull.hasArrived().completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void createConsumer() throws IOException, JetStreamApiException {
-        ConsumerConfiguration consumer = ConsumerConfiguration.builder()
+    /** Others may wait for the consumer's place, so a reader that pauses must not keep it. */
+    private void removeWhenIdle() {
+        idle.cancel(false);
+        idle = new CompletableFuture<Boolean>().completeOnTimeout(true, 2 * IDLE_MAX.toNanos(), TimeUnit.NANOSECONDS);
+        idle.thenRunAsync(this::removeConsumer, connection.getOptions().getExecutor());
+    }
+
+    private void removeConsumer() {
+        idle.cancel(false);
+        TemporaryConsumer created = consumer;
+        if (created != null) {
+            created.remove();
+        }
+    }
+
+    /** Not before the turn of the first pull, because the server removes an idle consumer. */
+    private ByteTurns.Turn createConsumer(long count) throws IOException, JetStreamApiException, InterruptedException {
+        ConsumerConfiguration configuration = ConsumerConfiguration.builder()
                 .name(name)
                 .filterSubject(filter)
                 .deliverPolicy(DeliverPolicy.ByStartSequence)
@@ -131,14 +159,24 @@ final class ChunkPulls {
                 .memStorage(true)
                 .numReplicas(1)
                 .build();
-        connection.jetStreamManagement(target.options()).createConsumer(target.stream(), consumer);
+        TemporaryConsumer created =
+                TemporaryConsumer.create(target, configuration, true, turns, () -> count * chunkBytes);
+        consumer = created;
+        if (isClosed) {
+            created.remove();
+        }
+        return created.turn();
     }
 
     private void onMessage(Message message) {
         long number =
                 message.isStatusMessage() ? Long.MAX_VALUE : message.metaData().consumerSequence();
-        arrived.add(message);
+        arrived.add(Optional.of(message));
         endPullsUpTo(number, true);
+        if (number == chunks) {
+            idle.complete(true);
+            isComplete.complete(true);
+        }
     }
 
     private void endPullsUpTo(long number, boolean hasArrived) {
@@ -150,7 +188,8 @@ final class ChunkPulls {
 
     /** The next chunk; null if it is late or lost, or if the consumer is gone. */
     byte @Nullable [] next() throws InterruptedException {
-        Message message = taken == requested ? null : arrived.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        Optional<Message> next = taken == requested ? null : arrived.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        Message message = next == null ? null : next.orElse(null);
         if (message == null || message.isStatusMessage() || message.metaData().consumerSequence() != taken + 1) {
             return null;
         }
@@ -164,9 +203,11 @@ final class ChunkPulls {
         return sequence;
     }
 
-    /** The server removes the consumer when it is idle. */
     void close() {
+        isClosed = true;
+        removeConsumer();
         unsubscribe.run();
+        arrived.add(Optional.empty());
         endPullsUpTo(Long.MAX_VALUE, false);
     }
 }

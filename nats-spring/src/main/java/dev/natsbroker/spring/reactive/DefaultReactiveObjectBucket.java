@@ -69,12 +69,14 @@ final class DefaultReactiveObjectBucket implements ReactiveObjectBucket {
     public Flux<DataBuffer> get(String objectName) {
         Flux<DataBuffer> content = read(() -> bucket.get(objectName).getInputStream())
                 .doOnError(FileNotFoundException.class, e -> explain(objectName, e));
-        return ReactiveThreads.result(new SerialRequests<>(content, ReactiveThreads.CALLS), Uploads.DEMAND);
+        return ReactiveThreads.result(
+                new SerialRequests<>(content, ReactiveThreads.LISTINGS, ReactiveThreads.DOWNLOADS), Uploads.DEMAND);
     }
 
     @Override
     public Mono<byte[]> getBytes(String objectName) {
-        return ReactiveThreads.<byte[]>call(() -> bucket.get(objectName).getContentAsByteArray())
+        return ReactiveThreads.result(ReactiveThreads.<byte[]>on(
+                        ReactiveThreads.LISTINGS, () -> bucket.get(objectName).getContentAsByteArray()))
                 .doOnError(FileNotFoundException.class, e -> explain(objectName, e));
     }
 

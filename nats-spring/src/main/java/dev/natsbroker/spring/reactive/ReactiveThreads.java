@@ -36,8 +36,11 @@ final class ReactiveThreads {
     /** Runs blocking calls. A call can wait for another, in the function of an update. */
     static final Executor CALLS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
 
-    /** Runs listings and histories, which take long. */
-    private static final Executor LISTINGS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
+    /** Reads the chunks of downloads, which frees their consumers. */
+    static final Executor DOWNLOADS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
+
+    /** Runs listings and starts downloads, which take long and may wait for a consumer. */
+    static final Executor LISTINGS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
 
     /** Runs the application's code for the results of single calls, of which any number may be waiting. */
     private static final Executor RESULTS = SUBSCRIBERS.sibling(

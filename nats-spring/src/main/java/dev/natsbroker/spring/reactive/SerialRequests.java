@@ -19,10 +19,17 @@ import reactor.util.context.Context;
  */
 final class SerialRequests<T> extends Flux<T> {
     private final Flux<T> source;
+    private final Executor starter;
     private final Executor executor;
 
     SerialRequests(Flux<T> source, Executor executor) {
+        this(source, executor, executor);
+    }
+
+    /** @param starter subscribes, which may block until other sources have been read */
+    SerialRequests(Flux<T> source, Executor starter, Executor executor) {
         this.source = source;
+        this.starter = starter;
         this.executor = executor;
     }
 
@@ -30,7 +37,7 @@ final class SerialRequests<T> extends Flux<T> {
     public void subscribe(CoreSubscriber<? super T> actual) {
         Relay relay = new Relay(actual);
         actual.onSubscribe(relay);
-        relay.schedule(relay::subscribe);
+        starter.execute(Schedulers.onSchedule(relay::subscribe));
     }
 
     private final class Relay implements CoreSubscriber<T>, Subscription {

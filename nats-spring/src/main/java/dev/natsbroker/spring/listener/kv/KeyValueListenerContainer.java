@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.kv;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.bucket.ResumingWatch;
 import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.kv.BucketEntry;
@@ -111,6 +112,9 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
         List<String> keys = options.keys().stream().map(SubjectPattern::subject).toList();
         BucketWatch watch =
                 bucket.watch(keys, new Watcher(started), options.watch().toArray(KeyValueWatchOption[]::new));
+        if (watch instanceof ResumingWatch own) {
+            own.leaveConsumersToServer();
+        }
         started.watch = watch;
         if (started.isStopped()) {
             watch.close();
