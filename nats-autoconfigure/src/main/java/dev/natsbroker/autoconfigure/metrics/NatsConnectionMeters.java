@@ -1,8 +1,11 @@
 package dev.natsbroker.autoconfigure.metrics;
 
+import dev.natsbroker.spring.bucket.BucketBudget;
 import dev.natsbroker.spring.client.producer.PublishCounts;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.listener.jetstream.source.ConnectionBudget;
+import dev.natsbroker.spring.reactive.ReactiveBacklog;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -11,7 +14,9 @@ import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import io.nats.client.Statistics;
 import java.util.Collection;
+import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
+import org.springframework.util.ClassUtils;
 
 /** Meters for the traffic of each connection, with its name as the tag {@code connection}. */
 final class NatsConnectionMeters implements MeterBinder {
@@ -24,6 +29,11 @@ final class NatsConnectionMeters implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         connections.forEach(connection -> bind(registry, connection));
+        if (ClassUtils.isPresent("reactor.core.publisher.Mono", NatsConnectionMeters.class.getClassLoader())) {
+            Gauge.builder("nats.client.tasks.waiting", ReactiveBacklog::tasks)
+                    .description("Tasks of the reactive templates that wait for a thread")
+                    .register(registry);
+        }
     }
 
     private static void bind(MeterRegistry registry, NatsConnectionFactory connection) {
@@ -55,6 +65,28 @@ final class NatsConnectionMeters implements MeterBinder {
                 "messages",
                 "Messages that were dropped because a subscription was too slow",
                 Statistics::getDroppedCount);
+        waiting(
+                registry,
+                connection,
+                "reads",
+                each -> BucketBudget.of(each).reads().waiting());
+        waiting(
+                registry,
+                connection,
+                "listings",
+                each -> BucketBudget.of(each).starts().waiting()
+                        + BucketBudget.of(each).windows().waiting());
+        waiting(
+                registry,
+                connection,
+                "consumers",
+                each -> BucketBudget.of(each).consumers().waiting());
+        waiting(
+                registry,
+                connection,
+                "pulls",
+                each -> ConnectionBudget.of(each).pulls.waiting()
+                        + ConnectionBudget.of(each).reads.waiting());
         if (connection instanceof DefaultNatsConnectionFactory own) {
             publishes(
                     registry,
@@ -72,6 +104,17 @@ final class NatsConnectionMeters implements MeterBinder {
                     .tag("connection", own.getName())
                     .register(registry);
         }
+    }
+
+    private static void waiting(
+            MeterRegistry registry, NatsConnectionFactory connection, String limit, ToIntFunction<Connection> count) {
+        Gauge.builder("nats.client.waiting", connection, factory -> {
+                    Connection present = factory.getConnectionIfPresent();
+                    return present == null || present.getStatus() != Status.CONNECTED ? 0 : count.applyAsInt(present);
+                })
+                .description("Requests that wait for their turn")
+                .tags("connection", connection.getName(), "limit", limit)
+                .register(registry);
     }
 
     private static void publishes(

@@ -64,6 +64,11 @@ public final class GrowingThreads implements Executor {
         return new GrowingThreads(usualOfSibling, mostOfSibling, stallOfSibling, threads);
     }
 
+    /** The number of tasks that have no thread yet. */
+    public int waiting() {
+        return waiting.size();
+    }
+
     private int limit() {
         return raised > usual && System.nanoTime() - raisedUntilNanos < 0 ? raised : usual;
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -28,22 +29,22 @@ final class ReactiveThreads {
     static final GrowingThreads SUBSCRIBERS = GrowingThreads.forCallbacks();
 
     /** Hands messages to the client library, which blocks only while a connection's outgoing queue is full. */
-    static final Executor SENDS = SUBSCRIBERS.sibling(1, CALLS_MAX, Duration.ofMillis(100));
+    static final GrowingThreads SENDS = SUBSCRIBERS.sibling(1, CALLS_MAX, Duration.ofMillis(100));
 
     /** Starts consumers and watches, of which an application may start thousands at once. */
-    static final Executor SETUP = SUBSCRIBERS.sibling(4, CALLS_MAX, Duration.ofSeconds(1));
+    static final GrowingThreads SETUP = SUBSCRIBERS.sibling(4, CALLS_MAX, Duration.ofSeconds(1));
 
     /** Runs blocking calls. A call can wait for another, in the function of an update. */
-    static final Executor CALLS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
+    static final GrowingThreads CALLS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
 
     /** Reads the chunks of downloads, which frees their consumers. */
-    static final Executor DOWNLOADS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
+    static final GrowingThreads DOWNLOADS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
 
     /** Runs listings and starts downloads, which take long and may wait for a consumer. */
-    static final Executor LISTINGS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
+    static final GrowingThreads LISTINGS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
 
     /** Runs the application's code for the results of single calls, of which any number may be waiting. */
-    private static final Executor RESULTS = SUBSCRIBERS.sibling(
+    private static final GrowingThreads RESULTS = SUBSCRIBERS.sibling(
             Math.min(RESULTS_MAX, Math.max(4, Runtime.getRuntime().availableProcessors())),
             RESULTS_MAX,
             Duration.ofMillis(10));
@@ -52,6 +53,13 @@ final class ReactiveThreads {
     static final Scheduler SIGNALS = Schedulers.fromExecutor(SUBSCRIBERS, true);
 
     private ReactiveThreads() {}
+
+    /** The number of tasks that wait for a thread of a kind with a limit. */
+    static int waiting() {
+        return Stream.of(SENDS, SETUP, CALLS, DOWNLOADS, LISTINGS, RESULTS)
+                .mapToInt(GrowingThreads::waiting)
+                .sum();
+    }
 
     /** Emits the result of a blocking call to the application; empty if it is null. */
     static <R> Mono<R> call(Callable<? extends @Nullable R> call) {

@@ -33,6 +33,16 @@ public final class Turns {
         }
     }
 
+    /** The number of turns that have not begun. */
+    public int waiting() {
+        lock.lock();
+        try {
+            return waiting.size();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Ends a turn, or stops waiting for it. Called once for each turn. */
     public void end(CompletableFuture<@Nullable Void> turn) {
         CompletableFuture<@Nullable Void> next;
