@@ -30,7 +30,7 @@ final class PackageTable {
         row("event", "support");
         row("core.connection", "event", "support");
         row("core", "core.connection", "event", "observation", "support", "support.converter");
-        row("bucket", "core");
+        row("bucket", "core", "support");
         row("kv", "bucket", "topology", "core", "support", "support.converter");
         row("object", "bucket", "core", "support.converter");
         row("cache", "bucket", "kv", "support.converter");
@@ -99,6 +99,7 @@ final class PackageTable {
                 "support.converter");
         row(
                 "listener.kv",
+                "bucket",
                 "result",
                 "listener.jetstream",
                 "listener",
