@@ -4,6 +4,8 @@ import static dev.natsbroker.broker.monitoring.refusals.Counted.assertCounted;
 import static dev.natsbroker.broker.refusal.RefusalCause.HEAP_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.engine.AssetHeap;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.monitoring.findings.Finding;
 import dev.natsbroker.broker.monitoring.findings.FindingKind;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
@@ -15,6 +17,8 @@ import dev.natsbroker.broker.runtime.HeapAllowance;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.HeapPlan;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A share of the test stands for whatever else fills the heap. */
@@ -70,6 +74,27 @@ class HeapRefusalsTest extends RefusalFixture {
         assertThat(jetStream().stored("S", 1).payload()).isEqualTo("kept");
         assertThat(jetStream().api("STREAM.UPDATE.S", "{'name':'S','subjects':['s'],'allow_direct':true}"))
                 .doesNotContain("\"error\"");
+    }
+
+    /** As after the start with a store of a larger heap, and on a follower. */
+    @Test
+    void shouldAdmitClientsButNoStreamBesideTokensThatExceedTheBudget() {
+        start("");
+        AssetHeap heap =
+                server.broker().view().jetStream().engine().account("$G").heap();
+        long idle = budget().total();
+        StreamConfig deep = StreamConfig.builder()
+                .name("S")
+                .subjects(List.of("s" + ".a".repeat(500_000)))
+                .build();
+        int count = (int) (budget().max() / 100_000_000) + 1;
+
+        IntStream.range(0, count).forEach(i -> heap.countStream("S" + i, deep, true));
+
+        assertThat(jetStream().api("STREAM.CREATE.T", "{'name':'T'}")).contains("10023");
+        IntStream.range(0, count).forEach(i -> heap.countStream("S" + i, null, true));
+        assertThat(budget().total()).isLessThan(idle + 100_000);
+        jetStream().stream("T", "");
     }
 
     @Test

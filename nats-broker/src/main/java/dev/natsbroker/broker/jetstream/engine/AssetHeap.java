@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,17 @@ public final class AssetHeap {
     private final HeapBudget budget;
     private final HeapBudget.Share streams;
     private final HeapBudget.Share consumers;
-    private final Map<String, Long> bytesByStream = new HashMap<>();
+    private final Map<String, Size> sizeByStream = new HashMap<>();
+    private Size ofStreams = Size.NONE;
+
+    /** @param ofTokens the part of {@code bytes} that is in tries of subjects */
+    private record Size(long bytes, long ofTokens) {
+        static final Size NONE = new Size(0, 0);
+
+        Size replace(Size before, Size now) {
+            return new Size(bytes - before.bytes + now.bytes, ofTokens - before.ofTokens + now.ofTokens);
+        }
+    }
 
     AssetHeap(HeapBudget budget, boolean isClustered) {
         this.isClustered = isClustered;
@@ -61,14 +72,32 @@ public final class AssetHeap {
      * @param isHere whether this server stores it
      */
     public void countStream(String name, @Nullable StreamConfig config, boolean isHere) {
-        long bytes = config == null ? 0 : bytesOfStream(config, isHere);
-        Long before = config == null ? bytesByStream.remove(name) : bytesByStream.put(name, bytes);
-        streams.add(bytes - (before == null ? 0 : before));
+        Size now = config == null ? Size.NONE : sizeOf(config, isHere);
+        Size before = Objects.requireNonNullElse(
+                config == null ? sizeByStream.remove(name) : sizeByStream.put(name, now), Size.NONE);
+        boolean wasOverdrawn = uncountedBytes() > 0;
+        ofStreams = ofStreams.replace(before, now);
+        long total = budget.total() - streams.held() + ofStreams.bytes;
+        boolean isOverdrawn = wasOverdrawn || (now.bytes > before.bytes && exceedsAdmission(total));
+        long excess = isOverdrawn ? Math.max(0, total - budget.limit() / 8 * 7) : 0;
+        streams.set(ofStreams.bytes - Math.min(excess, ofStreams.ofTokens));
+    }
+
+    /** Whether this server would have refused the streams: a store or a leader has brought them. */
+    private boolean exceedsAdmission(long total) {
+        boolean isSmallOwner = ofStreams.bytes <= budget.limit() / 16;
+        return total > (isSmallOwner ? (budget.limit() + budget.max()) / 2 : budget.limit());
+    }
+
+    /** Tokens that exceed the budget count only against further streams, or they would lock out all clients, and whoever could delete them. */
+    private long uncountedBytes() {
+        return ofStreams.bytes - streams.held();
     }
 
     /** The account has lost JetStream. */
     void forgetStreams() {
-        bytesByStream.clear();
+        sizeByStream.clear();
+        ofStreams = Size.NONE;
         streams.set(0);
     }
 
@@ -79,8 +108,10 @@ public final class AssetHeap {
 
     /** Fails unless there is heap for a stream, or for what it has more than {@code before}. */
     void requireRoom(StreamConfig config, @Nullable StreamConfig before) {
-        long bytesBefore = before == null ? 0 : bytesOfStream(before, true);
-        require(streams, bytesOfStream(config, true) - bytesBefore, "the account's streams");
+        long more = sizeOf(config, true).bytes - (before == null ? 0 : sizeOf(before, true).bytes);
+        if (more > 0) {
+            require(streams, more + uncountedBytes(), "the account's streams");
+        }
     }
 
     /** Fails unless there is heap to compare the subjects and filters of a requested stream, which takes a node for each token. */
@@ -124,9 +155,10 @@ public final class AssetHeap {
     }
 
     /** The subjects are in a trie of the account's captured subjects, and in one each of its schedules, the catalog, and the running stream. */
-    private long bytesOfStream(StreamConfig config, boolean isHere) {
+    private Size sizeOf(StreamConfig config, boolean isHere) {
         int tries = 1 + (config.allowMsgSchedules() ? 1 : 0) + (isClustered ? 1 : 0) + (isHere ? 1 : 0);
-        return bytesOf(config) / (isHere ? 1 : ELSEWHERE_PART) + tries * SubjectSet.heapBytesOf(config.subjects());
+        long ofTokens = tries * SubjectSet.heapBytesOf(config.subjects());
+        return new Size(bytesOf(config) / (isHere ? 1 : ELSEWHERE_PART) + ofTokens, ofTokens);
     }
 
     private static long bytesOf(StreamConfig config) {
