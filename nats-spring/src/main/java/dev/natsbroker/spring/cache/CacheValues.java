@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.cache;
 
+import dev.natsbroker.spring.support.converter.DeclaredValue;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.support.converter.SchemaOutage;
@@ -39,7 +40,7 @@ final class CacheValues {
         try {
             return type == null
                     ? tagged(SERIALIZED, serialization.serializeToByteArray(value))
-                    : tagged(CONVERTED, converters.writeWithoutHeaders(value));
+                    : tagged(CONVERTED, converters.writeWithoutHeaders(DeclaredValue.of(value, type)));
         } catch (IOException | IllegalArgumentException | PayloadConversionException e) {
             throw new CacheValueException(
                     "Value of " + value.getClass() + " cannot be written into cache '" + cache + "': " + e.getMessage()

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.support.MessageKeys;
+import dev.natsbroker.spring.support.converter.DeclaredValue;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
@@ -17,6 +18,15 @@ import org.springframework.core.ParameterizedTypeReference;
 public interface MessageSpec {
     /** Sets the payload; empty by default. */
     MessageSpec payload(@Nullable Object payload);
+
+    /**
+     * Sets a payload of a generic type, such as a list whose elements need their type ids in JSON.
+     *
+     * @since 0.10.0
+     */
+    default <T> MessageSpec payload(T payload, ParameterizedTypeReference<T> type) {
+        return payload(DeclaredValue.of(payload, type.getType()));
+    }
 
     /**
      * Sets a header, replacing its previous values.

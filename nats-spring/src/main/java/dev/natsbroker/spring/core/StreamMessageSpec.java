@@ -1,12 +1,14 @@
 package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.support.MessageKeys;
+import dev.natsbroker.spring.support.converter.DeclaredValue;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ParameterizedTypeReference;
 
 /**
  * Fluent builder for a message to a stream; see {@link JetStreamOperations#to}. Not thread-safe.
@@ -28,6 +30,15 @@ public interface StreamMessageSpec {
 
     /** Sets the payload; empty by default. */
     StreamMessageSpec payload(@Nullable Object payload);
+
+    /**
+     * Sets a payload of a generic type, such as a list whose elements need their type ids in JSON.
+     *
+     * @since 0.10.0
+     */
+    default <T> StreamMessageSpec payload(T payload, ParameterizedTypeReference<T> type) {
+        return payload(DeclaredValue.of(payload, type.getType()));
+    }
 
     /** Sets a header, replacing its previous values. */
     StreamMessageSpec header(String name, String... values);

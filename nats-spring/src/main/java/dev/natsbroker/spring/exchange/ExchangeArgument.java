@@ -1,13 +1,17 @@
 package dev.natsbroker.spring.exchange;
 
 import dev.natsbroker.spring.core.MessageSpec;
+import dev.natsbroker.spring.listener.method.GenericTypes;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.MessageKeys;
+import dev.natsbroker.spring.support.converter.DeclaredValue;
 import dev.natsbroker.spring.support.converter.HeaderTexts;
+import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.ResolvableType;
 import org.springframework.messaging.handler.annotation.DestinationVariable;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Headers;
@@ -18,8 +22,12 @@ final class ExchangeArgument {
     private final String name;
     private final boolean required;
     private final @Nullable String otherwise;
+    private final Type type;
 
-    private ExchangeArgument(Role role, String name, boolean required, @Nullable String otherwise) {
+    private ExchangeArgument(
+            MethodParameter parameter, Role role, String name, boolean required, @Nullable String otherwise) {
+        ResolvableType declared = ResolvableType.forMethodParameter(parameter);
+        this.type = GenericTypes.resolve(declared.toClass() == Optional.class ? declared.getGeneric(0) : declared);
         this.role = role;
         this.name = name;
         this.required = required;
@@ -29,22 +37,23 @@ final class ExchangeArgument {
     static ExchangeArgument of(MethodParameter parameter) {
         DestinationVariable variable = parameter.getParameterAnnotation(DestinationVariable.class);
         if (variable != null) {
-            return new ExchangeArgument(Role.VARIABLE, nameOf(variable.value(), parameter), true, null);
+            return new ExchangeArgument(parameter, Role.VARIABLE, nameOf(variable.value(), parameter), true, null);
         }
         Header header = parameter.getParameterAnnotation(Header.class);
         if (header != null) {
             String given = header.name().isEmpty() ? header.value() : header.name();
             boolean hasDefault = !header.defaultValue().startsWith("\n\t\t\n");
             return new ExchangeArgument(
+                    parameter,
                     Role.HEADER,
                     nameOf(given, parameter),
                     header.required() && !hasDefault && !parameter.isOptional(),
                     hasDefault ? header.defaultValue() : null);
         }
         if (parameter.hasParameterAnnotation(Headers.class)) {
-            return new ExchangeArgument(Role.HEADERS, "headers", false, null);
+            return new ExchangeArgument(parameter, Role.HEADERS, "headers", false, null);
         }
-        return new ExchangeArgument(Role.PAYLOAD, "payload", false, null);
+        return new ExchangeArgument(parameter, Role.PAYLOAD, "payload", false, null);
     }
 
     private static String nameOf(String given, MethodParameter parameter) {
@@ -73,7 +82,7 @@ final class ExchangeArgument {
     void apply(@Nullable Object given, MessageSpec spec) {
         Object value = given instanceof Optional<?> optional ? optional.orElse(null) : given;
         switch (role) {
-            case PAYLOAD -> spec.payload(value);
+            case PAYLOAD -> spec.payload(value == null ? null : DeclaredValue.of(value, type));
             case HEADER -> header(value, spec);
             case HEADERS -> headers(value, spec);
             default -> {}

@@ -5,6 +5,7 @@ import dev.natsbroker.spring.bucket.WatchPace;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.support.converter.DeclaredValue;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.api.DeliverPolicy;
@@ -283,7 +284,7 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
         requireKey(key);
         Assert.notNull(
                 value, () -> "Value of key '" + key + "' in bucket '" + name + "' is null; delete(..) removes a key");
-        return template.converters().writeWithoutHeaders(value);
+        return template.converters().writeWithoutHeaders(DeclaredValue.of(value, type));
     }
 
     private BucketEntry<T> decode(KeyValueEntry entry, boolean metadataOnly) {

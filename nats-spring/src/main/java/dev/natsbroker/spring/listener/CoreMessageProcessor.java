@@ -119,7 +119,8 @@ final class CoreMessageProcessor {
                         work.message.getNativeMessage(),
                         work.pattern,
                         value,
-                        invoker.returnsSeveralMessages());
+                        invoker.returnsSeveralMessages(),
+                        invoker.resultType());
             }
         } else if (invoker.repliesToNull()) {
             replies.sendNoValue(work.connection, work.message.getNativeMessage());
@@ -155,7 +156,8 @@ final class CoreMessageProcessor {
     private void answerFailure(Work work, Throwable failure, @Nullable Object reply) {
         try {
             if (reply != null) {
-                replies.send(work.connection, work.message.getNativeMessage(), work.pattern, reply, false);
+                replies.send(
+                        work.connection, work.message.getNativeMessage(), work.pattern, reply, false, Object.class);
             } else if (invoker.repliesToCallers()) {
                 replies.sendError(work.connection, work.message.getNativeMessage(), failure);
             }

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.result.Results;
 import dev.natsbroker.spring.support.converter.SchemaWait;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -150,6 +151,10 @@ public final class ListenerInvoker {
 
     boolean returnsSeveralMessages() {
         return handler instanceof MethodHandler method && method.returnsSeveralMessages();
+    }
+
+    Type resultType() {
+        return handler instanceof MethodHandler method ? method.resultType() : Object.class;
     }
 
     boolean repliesToNull() {

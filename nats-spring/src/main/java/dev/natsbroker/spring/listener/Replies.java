@@ -12,6 +12,7 @@ import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
+import java.lang.reflect.Type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,8 +44,15 @@ final class Replies {
      * Sends a value for {@code message}, which {@code pattern} had matched.
      *
      * @param isSeveral whether the value is declared as a collection of messages
+     * @param type the declared type of a payload
      */
-    void send(Connection connection, Message message, SubjectPattern pattern, Object value, boolean isSeveral) {
+    void send(
+            Connection connection,
+            Message message,
+            SubjectPattern pattern,
+            Object value,
+            boolean isSeveral,
+            Type type) {
         String requester = requesterOf(message);
         if (requester == null && sendTo.isEmpty()) {
             log.debug(
@@ -53,10 +61,10 @@ final class Replies {
             return;
         }
         if (!ResultMessages.areSeveral(value, isSeveral)) {
-            sendOne(connection, message, pattern, requester, ResultMessages.one(value, converters));
+            sendOne(connection, message, pattern, requester, ResultMessages.one(value, type, converters));
             return;
         }
-        List<OutboundMessage> replies = ResultMessages.several(value, converters);
+        List<OutboundMessage> replies = ResultMessages.several(value, type, converters);
         replies.forEach(reply -> sendOne(connection, message, pattern, requester, reply));
         if (replies.isEmpty()) {
             sendNoValue(connection, message);

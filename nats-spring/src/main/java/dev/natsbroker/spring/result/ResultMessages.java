@@ -2,8 +2,10 @@ package dev.natsbroker.spring.result;
 
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
+import dev.natsbroker.spring.support.converter.DeclaredValue;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.impl.Headers;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -42,10 +44,11 @@ public final class ResultMessages {
         return Message.class.isAssignableFrom(type) || io.nats.client.Message.class.isAssignableFrom(type);
     }
 
-    public static OutboundMessage one(Object value, PayloadConverters converters) {
+    /** @param type that of the payload, as far as it is declared */
+    public static OutboundMessage one(Object value, Type type, PayloadConverters converters) {
         return value instanceof io.nats.client.Message message
                 ? OutboundMessage.of(message.getData(), copyOf(message.getHeaders()), converters)
-                : OutboundMessage.of(value, null, converters);
+                : OutboundMessage.of(DeclaredValue.of(value, type), null, converters);
     }
 
     private static @Nullable Headers copyOf(@Nullable Headers headers) {
@@ -53,11 +56,11 @@ public final class ResultMessages {
     }
 
     /** Converts all before any is sent. A collection without an order is sorted, because a message's position gives it its id. */
-    public static List<OutboundMessage> several(Object value, PayloadConverters converters) {
+    public static List<OutboundMessage> several(Object value, Type type, PayloadConverters converters) {
         List<OutboundMessage> messages = new ArrayList<>();
         for (Object element : value instanceof Iterable<?> any ? any : Results.elementsOf(value)) {
             if (element != null) {
-                messages.add(one(element, converters));
+                messages.add(one(element, type, converters));
             }
         }
         if (value instanceof Set<?> set && !set.spliterator().hasCharacteristics(Spliterator.ORDERED)) {

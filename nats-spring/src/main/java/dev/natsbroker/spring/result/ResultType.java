@@ -96,6 +96,28 @@ public final class ResultType {
                 .orElse(ResolvableType.NONE);
     }
 
+    /** The type of a {@link #payload} when it is written: by then, a stream or a collection of futures is a list of its values. */
+    public ResolvableType writtenPayload() {
+        int start = layers.indexOf(payload());
+        return start < 0 ? ResolvableType.NONE : resolvedFrom(start);
+    }
+
+    private ResolvableType resolvedFrom(int layer) {
+        if (layer == layers.size()) {
+            return ResolvableType.forClass(Object.class);
+        }
+        ResolvableType type = layers.get(layer);
+        if (!hasElements(type)) {
+            return kindOf(type) == ResultKind.VALUE ? type : resolvedFrom(layer + 1);
+        }
+        if (kindOf(contentOf(type)).isWork()) {
+            return ResolvableType.forClassWithGenerics(List.class, resolvedFrom(layer + 1));
+        }
+        return kindOf(type) == ResultKind.ELEMENTS
+                ? type
+                : ResolvableType.forClassWithGenerics(List.class, contentOf(type));
+    }
+
     /**
      * Refuses a result that would be dropped, and warns of one that is not awaited.
      *

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.support;
 
 import dev.natsbroker.spring.support.converter.CloudEventHeaders;
+import dev.natsbroker.spring.support.converter.DeclaredValue;
 import dev.natsbroker.spring.support.converter.HeaderTexts;
 import dev.natsbroker.spring.support.converter.MediaTypes;
 import dev.natsbroker.spring.support.converter.Payload;
@@ -64,7 +65,8 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
             given.forEach(all::put);
         }
         describe(payload, givenType, all);
-        PayloadClasses.describe(content, payload, all, converters.namesClasses());
+        PayloadClasses.describe(
+                content == null ? null : DeclaredValue.plain(content), payload, all, converters.namesClasses());
         if (subject != null && payload.id() != null) {
             putMessageId(all, payload.id(), subject);
         }

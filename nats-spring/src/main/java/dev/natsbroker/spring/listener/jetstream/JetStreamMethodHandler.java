@@ -4,6 +4,7 @@ import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.jetstream.outbound.Result;
 import dev.natsbroker.spring.listener.jetstream.outbound.ResultPublisher;
 import dev.natsbroker.spring.listener.jetstream.outbound.UnsentResultException;
+import dev.natsbroker.spring.listener.method.GenericTypes;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.result.ResultMessages;
@@ -17,6 +18,7 @@ import dev.natsbroker.spring.transaction.ListenerAdvice;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.impl.Headers;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -160,11 +162,11 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
             return List.of();
         }
         if (!ResultMessages.areSeveral(value, call.returnsSeveralMessages)) {
-            return resultsForTargets(call, message, ResultMessages.one(value, converters), 0);
+            return resultsForTargets(call, message, ResultMessages.one(value, call.resultType, converters), 0);
         }
         List<Result> all = new ArrayList<>();
         int firstNumber = 0;
-        for (OutboundMessage each : ResultMessages.several(value, converters)) {
+        for (OutboundMessage each : ResultMessages.several(value, call.resultType, converters)) {
             firstNumber = Math.addExact(firstNumber, NUMBERS_PER_MESSAGE);
             all.addAll(resultsForTargets(call, message, each, firstNumber));
         }
@@ -189,6 +191,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         private final List<SubjectPattern> sendTo;
         private final AwaitedMethod method;
         private final boolean returnsSeveralMessages;
+        private final Type resultType;
 
         Call(
                 ListenerMethod method,
@@ -202,6 +205,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
             ResultType result = method.result();
             result.requireEffective(!sendTo.isEmpty());
             this.returnsSeveralMessages = result.isSeveralMessages();
+            this.resultType = GenericTypes.resolve(result.writtenPayload());
             this.method = new AwaitedMethod(
                     settings.id(),
                     method,

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -54,15 +55,30 @@ public final class JacksonConverter implements PayloadConverter {
     }
 
     @Override
-    public byte[] write(Object value) {
+    public byte[] write(Object given) {
+        Object value = DeclaredValue.plain(given);
         ValueClass valueClass = unknownValueClass(value.getClass());
         try {
+            if (valueClass == null && given instanceof DeclaredValue declared) {
+                return mapper.writer().forType(typeOf(declared)).writeValueAsBytes(value);
+            }
             return mapper.writeValueAsBytes(valueClass == null ? value : valueClass.unbox(value));
         } catch (JacksonException e) {
             throw new PayloadConversionException(
                     "Value of type " + value.getClass().getName() + " cannot be written as JSON: "
                             + e.getOriginalMessage(),
                     e);
+        }
+    }
+
+    /** The value's own class, so that it keeps its properties and its serializer, with the type arguments of the declaration. */
+    private JavaType typeOf(DeclaredValue declared) {
+        Class<?> own = declared.value().getClass();
+        try {
+            return mapper.getTypeFactory().constructSpecializedType(mapper.constructType(declared.type()), own);
+        } catch (IllegalArgumentException narrower) {
+            // The class has fixed an argument that the declaration leaves open, and so knows more.
+            return mapper.constructType(own);
         }
     }
 

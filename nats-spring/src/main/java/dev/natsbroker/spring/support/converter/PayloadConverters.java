@@ -91,14 +91,15 @@ public final class PayloadConverters {
         if (value == null) {
             return new Payload(EMPTY, null);
         }
-        PayloadConverter writer = writerOf(value.getClass());
+        Object plain = DeclaredValue.plain(value);
+        PayloadConverter writer = writerOf(plain.getClass());
         if (contentType != null && (writer == null || writer instanceof JacksonConverter)) {
-            Payload payload = beans.write(value, contentType);
+            Payload payload = beans.write(plain, contentType);
             if (payload != null) {
                 return payload;
             }
         }
-        return required(writer, value).toPayload(value);
+        return required(writer, plain).toPayload(writer instanceof JacksonConverter ? value : plain);
     }
 
     /**
@@ -107,7 +108,9 @@ public final class PayloadConverters {
      * @throws PayloadConversionException if no converter supports it
      */
     public byte[] writeWithoutHeaders(Object value) {
-        return required(writerOf(value.getClass()), value).write(value);
+        Object plain = DeclaredValue.plain(value);
+        PayloadConverter writer = required(writerOf(plain.getClass()), plain);
+        return writer.write(writer instanceof JacksonConverter ? value : plain);
     }
 
     /**
