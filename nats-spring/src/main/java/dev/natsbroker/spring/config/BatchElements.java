@@ -8,22 +8,17 @@ import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.support.converter.Tombstones;
 import io.nats.client.Message;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.messaging.support.GenericMessage;
-import org.springframework.validation.BeanPropertyBindingResult;
-import org.springframework.validation.Validator;
-import org.springframework.validation.annotation.ValidationAnnotationUtils;
 
 /**
- * Creates the elements of a batch method's list argument. Client library and Spring messages are passed as is; other types are converted, and
- * validated if the list is annotated with {@code @Valid}. An empty payload becomes null if the method allows it with {@code @Payload(required
+ * Creates the elements of a batch method's list argument. Client library and Spring messages are passed as is; other types are converted.
+ * An empty payload becomes null if the method allows it with {@code @Payload(required
  * = false)} or {@code List<@Nullable T>}; otherwise it is what the converter reads from no bytes.
  */
 final class BatchElements {
@@ -34,9 +29,8 @@ final class BatchElements {
     private final boolean asMessage;
     private final boolean asOptional;
     private final boolean nullable;
-    private final @Nullable Validator validator;
 
-    private BatchElements(MethodParameter element, PayloadConverters converters, @Nullable Validator validator) {
+    private BatchElements(MethodParameter element, PayloadConverters converters) {
         this.converters = converters;
         this.asMessage = element.getParameterType() == org.springframework.messaging.Message.class;
         this.asOptional = element.getParameterType() == Optional.class;
@@ -44,9 +38,6 @@ final class BatchElements {
         ResolvableType payload = asMessage || asOptional ? type.getGeneric(0) : type;
         this.payloadType = payload.resolve() == null ? Object.class : payload.getType();
         this.nullable = element.isOptional();
-        this.validator = Arrays.stream(element.getParameterAnnotations()).anyMatch(BatchElements::isValidation)
-                ? validator
-                : null;
     }
 
     /**
@@ -54,20 +45,16 @@ final class BatchElements {
      *
      * @throws IllegalArgumentException if it has no list
      */
-    static ElementReader of(ListenerMethod method, PayloadConverters converters, @Nullable Validator validator) {
+    static ElementReader of(ListenerMethod method, PayloadConverters converters) {
         MethodParameter element = method.batchElement();
         if (element == null || element.getParameterType() == Message.class) {
             return CopiedHeaders::mark;
         }
-        BatchElements elements = new BatchElements(element, converters, validator);
+        BatchElements elements = new BatchElements(element, converters);
         return elements.asOptional ? message -> Optional.ofNullable(elements.read(message)) : elements::read;
     }
 
-    private static boolean isValidation(Annotation annotation) {
-        return ValidationAnnotationUtils.determineValidationHints(annotation) != null;
-    }
-
-    /** An unreadable element fails individually, whatever the converter or validator throws. */
+    /** An unreadable element fails individually, whatever the converter throws. */
     private @Nullable Object read(Message message) {
         if (isEmpty(message) && !asMessage) {
             boolean maybeEmpty = MAYBE_EMPTY.contains(payloadType);
@@ -83,9 +70,6 @@ final class BatchElements {
         }
         try {
             Object payload = converters.read(message, payloadType);
-            if (validator != null) {
-                validate(validator, payload, message);
-            }
             return asMessage
                     ? new GenericMessage<>(
                             payload, InboundMessage.ofStream(message, null).getHeaders())
@@ -112,14 +96,5 @@ final class BatchElements {
     private static boolean isEmpty(Message message) {
         byte[] payload = message.getData();
         return payload == null || payload.length == 0;
-    }
-
-    private static void validate(Validator validator, Object payload, Message message) {
-        BeanPropertyBindingResult errors = new BeanPropertyBindingResult(payload, "payload");
-        validator.validate(payload, errors);
-        if (errors.hasErrors()) {
-            throw new InvalidMessageException(
-                    "Message on '" + message.getSubject() + "' is not valid: " + errors.getAllErrors(), null);
-        }
     }
 }

@@ -356,10 +356,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
                 () -> "Listener '" + getId()
                         + "' takes batches and a Sender, but each message has its own: use Sender.of(message)");
         JetStreamBatchMethodHandler all = new JetStreamBatchMethodHandler(
-                getId(),
-                called,
-                timeout(defaults),
-                BatchElements.of(called, defaults.getConverters(), defaults.getValidator()));
+                getId(), called, timeout(defaults), BatchElements.of(called, defaults.getConverters()));
         called.checkArguments(ListenerKind.BATCH, subjects);
         all.setStream(stream);
         all.setSubjects(subjects);

@@ -27,7 +27,6 @@ import org.springframework.messaging.handler.annotation.support.HeaderMethodArgu
 import org.springframework.messaging.handler.annotation.support.MessageMethodArgumentResolver;
 import org.springframework.messaging.handler.annotation.support.PayloadMethodArgumentResolver;
 import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolver;
-import org.springframework.validation.Validator;
 
 /** Spring's argument resolvers, adapted to NATS. Thread-safe. */
 final class ArgumentResolvers {
@@ -85,8 +84,8 @@ final class ArgumentResolvers {
     static final class OfPayload extends PayloadMethodArgumentResolver {
         private final SmartMessageConverter converter;
 
-        OfPayload(SmartMessageConverter converter, @Nullable Validator validator) {
-            super(converter, validator, true);
+        OfPayload(SmartMessageConverter converter) {
+            super(converter, null, true);
             this.converter = converter;
         }
 
@@ -122,16 +121,11 @@ final class ArgumentResolvers {
         }
 
         private @Nullable Object readEmpty(MethodParameter parameter, Message<?> message) {
-            Object value;
             try {
-                value = converter.fromMessage(message, resolveTargetClass(parameter, message), parameter);
+                return converter.fromMessage(message, resolveTargetClass(parameter, message), parameter);
             } catch (PayloadConversionException noValue) {
                 return null;
             }
-            if (value != null) {
-                validate(message, parameter, value);
-            }
-            return value;
         }
 
         /** A Kotlin function refuses null unless its type allows it, whatever the annotation says. */

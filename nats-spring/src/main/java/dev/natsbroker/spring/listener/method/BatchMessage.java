@@ -13,6 +13,7 @@ import java.util.Map;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.MessageHeaders;
+import org.springframework.util.CollectionUtils;
 
 /**
  * A batch as a Spring message. Its payload is the list of elements. The stream and the consumer are common to them; any other header is a list
@@ -44,11 +45,12 @@ public class BatchMessage extends ListenerMessage {
     /**
      * Adds the element of the next message, and reads what the method's other lists take from that message.
      *
-     * @throws InvalidMessageException if one of those values cannot be read; the method must not get this batch then
+     * @throws InvalidMessageException if one of those values cannot be read, or is not valid; the method must not get this batch then
      */
     public final void add(Message message, @Nullable Object element, List<SubjectPattern> subjects) {
         elements.add(element);
-        if (method.furtherLists().isEmpty()) {
+        ArgumentValidation validation = method.validation();
+        if (method.furtherLists().isEmpty() && validation == null) {
             return;
         }
         SubjectPattern pattern = subjects.stream()
@@ -60,6 +62,9 @@ public class BatchMessage extends ListenerMessage {
             furtherLists
                     .computeIfAbsent(argument.position(), position -> new ArrayList<>())
                     .add(method.resolveElement(argument, view));
+        }
+        if (validation != null) {
+            validation.checkElements(argument -> CollectionUtils.lastElement(valuesOf(argument)), view);
         }
     }
 

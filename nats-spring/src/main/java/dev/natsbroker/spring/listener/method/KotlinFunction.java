@@ -97,6 +97,10 @@ public final class KotlinFunction {
         return type != null && type.isMarkedNullable();
     }
 
+    boolean hasDefault(int position) {
+        return defaults.get(position);
+    }
+
     boolean needsDefaults(@Nullable Object[] arguments) {
         for (int i = defaults.nextSetBit(0); i >= 0; i = defaults.nextSetBit(i + 1)) {
             if (arguments[i] == null) {

@@ -26,6 +26,7 @@ import org.springframework.messaging.handler.annotation.support.MethodArgumentTy
 import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolver;
 import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
 import org.springframework.util.Assert;
+import org.springframework.validation.Validator;
 
 /**
  * An invocable listener method. The resolver for each argument is selected once. Exceptions of the method propagate unchanged; argument
@@ -48,10 +49,16 @@ public final class ListenerMethod extends InvocableHandlerMethod {
     private final int positionOfElements;
     private final @Nullable KotlinFunction kotlin;
     private final PayloadConverters converters;
+    private final @Nullable ArgumentValidation validation;
 
     private final boolean suspending;
 
-    ListenerMethod(Object bean, Method method, ArgumentPlanner planner, PayloadConverters converters) {
+    ListenerMethod(
+            Object bean,
+            Method method,
+            ArgumentPlanner planner,
+            PayloadConverters converters,
+            @Nullable Validator validator) {
         super(bean, method);
         this.suspending = SuspendFunctions.isOne(method);
         if (suspending) {
@@ -70,6 +77,7 @@ public final class ListenerMethod extends InvocableHandlerMethod {
                 .toList();
         this.kotlin = planner.kotlin();
         this.converters = converters;
+        this.validation = ArgumentValidation.of(this, arguments, kotlin, validator);
     }
 
     /**
@@ -86,6 +94,11 @@ public final class ListenerMethod extends InvocableHandlerMethod {
 
     List<ListenerArgument> furtherLists() {
         return furtherLists;
+    }
+
+    @Nullable
+    ArgumentValidation validation() {
+        return validation;
     }
 
     boolean takesAllHeaders() {
@@ -188,6 +201,9 @@ public final class ListenerMethod extends InvocableHandlerMethod {
                 throw SchemaWait.markIncoming(e);
             }
         }
+        if (validation != null && !(message instanceof BatchMessage)) {
+            validation.checkCall(values, message);
+        }
         return values;
     }
 
@@ -201,6 +217,9 @@ public final class ListenerMethod extends InvocableHandlerMethod {
             return providedArgument(getMethodParameters()[argument.position()], providedArgs);
         }
         Object value = resolve(resolver, argument.parameter(), message);
+        if (validation != null) {
+            validation.checkPayload(argument, value, message);
+        }
         return container == null ? value : container.create(value == null ? List.of() : List.of(value), message);
     }
 
@@ -252,7 +271,7 @@ public final class ListenerMethod extends InvocableHandlerMethod {
         }
     }
 
-    private String describe(MethodParameter parameter, Message<?> message) {
+    String describe(MethodParameter parameter, Message<?> message) {
         return "Argument " + parameter.getParameterIndex() + " of " + getShortLogMessage()
                 + " cannot be resolved from the message on " + subjectOf(message);
     }

@@ -27,14 +27,14 @@ public final class ListenerMethodFactory {
     private final List<HandlerMethodArgumentResolver> resolvers;
     private final List<HandlerMethodArgumentResolver> custom;
     private final PayloadConverters converters;
-    private final boolean validates;
+    private final @Nullable Validator validator;
 
     /**
      * Creates a factory.
      *
      * @param converters read payloads
      * @param conversion converts headers and subject tokens to argument types
-     * @param validator validates arguments annotated with {@code @Valid} or {@code @Validated}; null disables validation
+     * @param validator validates arguments with {@code @Valid}, {@code @Validated} or constraints; null disables validation
      * @param first resolvers that take precedence over the built-in ones
      * @param beanFactory resolves <code>${…}</code> in the default values of {@code @Header}; null leaves them unresolved
      */
@@ -53,11 +53,11 @@ public final class ListenerMethodFactory {
         all.add(new ArgumentResolvers.OfNative());
         all.add(new ArgumentResolvers.OfSender());
         all.add(new ArgumentResolvers.OfMessage(converter));
-        all.add(new ArgumentResolvers.OfPayload(converter, validator));
+        all.add(new ArgumentResolvers.OfPayload(converter));
         this.resolvers = List.copyOf(all);
         this.custom = List.copyOf(first);
         this.converters = converters;
-        this.validates = validator != null;
+        this.validator = validator;
     }
 
     /**
@@ -68,13 +68,17 @@ public final class ListenerMethodFactory {
      * @throws IllegalStateException if an argument cannot be resolved or validated
      */
     public ListenerMethod create(Object bean, Method method, Class<?>... providedTypes) {
-        if (!validates && asksForValidation(method)) {
+        if (validator == null && asksForValidation(method)) {
             throw new IllegalStateException("Method " + method + " has @Valid arguments, but there is no validator;"
                     + " add a Bean Validation provider such as Hibernate Validator, or a bean of type Validator");
         }
         KotlinFunction kotlin = KotlinFunctions.find(BridgeMethodResolver.findBridgedMethod(method));
         return new ListenerMethod(
-                bean, method, new ArgumentPlanner(custom, resolvers, Set.of(providedTypes), kotlin), converters);
+                bean,
+                method,
+                new ArgumentPlanner(custom, resolvers, Set.of(providedTypes), kotlin),
+                converters,
+                validator);
     }
 
     private static boolean asksForValidation(Method method) {
