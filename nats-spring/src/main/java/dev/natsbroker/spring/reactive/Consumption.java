@@ -8,6 +8,7 @@ import dev.natsbroker.spring.core.connection.ReactiveConsumers;
 import dev.natsbroker.spring.observation.ProcessObservations;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.micrometer.observation.Observation;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
@@ -59,7 +60,7 @@ final class Consumption implements ReactiveConsumers.Member {
 
     /** @param pulls fills a buffer while it is subscribed to */
     <T> Flux<ReactiveDelivery<T>> deliver(
-            Function<PullBuffer, Flux<Void>> pulls, PayloadConverters converters, Class<T> type) {
+            Function<PullBuffer, Flux<Void>> pulls, PayloadConverters converters, Type type) {
         all.add(this);
         Flux<ReactiveDelivery<T>> deliveries = Flux.<Pulled>create(sink -> pullInto(sink, pulls))
                 .doOnDiscard(Pulled.class, Pulled::giveBack)

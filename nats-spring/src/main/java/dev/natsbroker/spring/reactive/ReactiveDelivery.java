@@ -8,6 +8,7 @@ import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor;
 import io.nats.client.Message;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -25,10 +26,10 @@ public final class ReactiveDelivery<T> {
     private final DeliveryInProgress progress;
     private final Message message;
     private final PayloadConverters converters;
-    private final Class<T> type;
+    private final Type type;
     private volatile boolean isMarked;
 
-    ReactiveDelivery(DeliveryInProgress progress, PayloadConverters converters, Class<T> type) {
+    ReactiveDelivery(DeliveryInProgress progress, PayloadConverters converters, Type type) {
         this.progress = progress;
         this.message = progress.message();
         this.converters = converters;

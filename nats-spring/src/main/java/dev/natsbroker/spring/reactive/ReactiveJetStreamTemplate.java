@@ -5,12 +5,12 @@ import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.Redrive;
 import dev.natsbroker.spring.core.RedriveStatus;
-import dev.natsbroker.spring.core.StreamMessageSpec;
 import dev.natsbroker.spring.observation.ProcessObservations;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.api.PublishAck;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ParameterizedTypeReference;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -64,13 +64,13 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
 
     @Override
     public Mono<PublishAck> publish(String subject, @Nullable Object payload, @Nullable String messageId) {
-        return calls.inTurn(() -> message(subject, payload, messageId).publishAsync());
+        ReactiveStreamMessageSpec message = to(subject).payload(payload);
+        return (messageId == null ? message : message.messageId(messageId)).publish();
     }
 
-    private StreamMessageSpec message(String subject, @Nullable Object payload, @Nullable String messageId) {
-        StreamMessageSpec message =
-                jetStream.to(subject).payload(payload).onFailure(StreamMessageSpec.OnFailure.CONTINUE);
-        return messageId == null ? message : message.messageId(messageId);
+    @Override
+    public ReactiveStreamMessageSpec to(String subject, Object... variables) {
+        return new ReactiveStreamMessageSpec(calls, () -> jetStream.to(subject, variables));
     }
 
     @Override
@@ -90,9 +90,15 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
 
     @Override
     public <T> Flux<ReactiveDelivery<T>> consume(String stream, String consumer, Class<T> type) {
+        return consume(stream, consumer, ParameterizedTypeReference.forType(type));
+    }
+
+    @Override
+    public <T> Flux<ReactiveDelivery<T>> consume(String stream, String consumer, ParameterizedTypeReference<T> type) {
         return Flux.defer(() -> {
             Consumption consumption = new Consumption(connections, observations, stream, consumer);
-            return consumption.deliver(buffer -> pulls(stream, consumer, consumption, buffer), converters, type);
+            return consumption.deliver(
+                    buffer -> pulls(stream, consumer, consumption, buffer), converters, type.getType());
         });
     }
 

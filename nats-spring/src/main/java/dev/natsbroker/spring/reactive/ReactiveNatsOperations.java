@@ -3,6 +3,7 @@ package dev.natsbroker.spring.reactive;
 import dev.natsbroker.spring.core.NoRespondersException;
 import io.nats.client.Message;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ParameterizedTypeReference;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -23,6 +24,14 @@ public interface ReactiveNatsOperations {
     <T> Mono<T> request(String subject, @Nullable Object payload, Class<T> replyType);
 
     /**
+     * Starts building a message with headers, options or a generic reply type; subject and variables are as for {@link
+     * dev.natsbroker.spring.core.NatsOperations#to}.
+     *
+     * @since 0.10.0
+     */
+    ReactiveMessageSpec to(String subject, Object... variables);
+
+    /**
      * Emits the raw messages of a subject. Core NATS applies no back pressure to publishers, so messages beyond the demand go to a bounded
      * buffer, whose overflow terminates the subscription with a {@link SubscriberOverflowException}. Canceling unsubscribes. The flux survives
      * a connection loss, but fails if the connection is closed.
@@ -37,4 +46,12 @@ public interface ReactiveNatsOperations {
 
     /** Emits the converted payloads of a subject as a member of a queue group; see {@link #receive}. */
     <T> Flux<T> subscribe(String subject, String queueGroup, Class<T> type);
+
+    /**
+     * Emits the payloads of a subject, converted to a generic type; see {@link #receive}.
+     *
+     * @param queueGroup the queue group, null for none
+     * @since 0.10.0
+     */
+    <T> Flux<T> subscribe(String subject, @Nullable String queueGroup, ParameterizedTypeReference<T> type);
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ParameterizedTypeReference;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -76,7 +77,12 @@ public final class ReactiveNatsTemplate implements ReactiveNatsOperations {
         return inTurn(() -> nats.requestAsync(subject, payload, replyType));
     }
 
-    private <T> Mono<T> inTurn(Supplier<CompletableFuture<T>> send) {
+    @Override
+    public ReactiveMessageSpec to(String subject, Object... variables) {
+        return new ReactiveMessageSpec(this, () -> nats.to(subject, variables));
+    }
+
+    <T> Mono<T> inTurn(Supplier<CompletableFuture<T>> send) {
         return calls.inTurn(() -> {
             Connection connection = connections.getConnectionIfPresent();
             if (connection != null) {
@@ -107,6 +113,11 @@ public final class ReactiveNatsTemplate implements ReactiveNatsOperations {
     @Override
     public <T> Flux<T> subscribe(String subject, String queueGroup, Class<T> type) {
         return messages(subject, queueGroup).map(message -> read(message, type));
+    }
+
+    @Override
+    public <T> Flux<T> subscribe(String subject, @Nullable String queueGroup, ParameterizedTypeReference<T> type) {
+        return messages(subject, queueGroup).map(message -> converters.<T>read(message, type.getType()));
     }
 
     private <T> T read(Message message, Class<T> type) {
