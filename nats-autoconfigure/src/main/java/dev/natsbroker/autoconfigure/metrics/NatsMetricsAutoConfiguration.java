@@ -4,6 +4,7 @@ import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.NatsConnections;
 import io.micrometer.core.instrument.MeterRegistry;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -12,7 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 
 /**
- * Meters of connections and listeners.
+ * Meters of connections, listeners and caches.
  *
  * @since 0.1.0
  */
@@ -32,15 +33,20 @@ public final class NatsMetricsAutoConfiguration {
         return new NatsConnectionMeters(connections.getAll());
     }
 
-    /** No bean injects the listener meters, which are bound after all singletons have been created. */
+    /** No bean injects the meters of listeners and caches, which are bound after all singletons have been created. */
     @Bean
     static LazyInitializationExcludeFilter natsListenerMetersLazyInitializationExcludeFilter() {
-        return LazyInitializationExcludeFilter.forBeanTypes(NatsListenerMeters.class);
+        return LazyInitializationExcludeFilter.forBeanTypes(NatsListenerMeters.class, NatsCacheMeters.class);
     }
 
     @Bean
     @ConditionalOnMissingBean
     NatsListenerMeters natsListenerMeters(NatsListenerEndpointRegistry listeners, MeterRegistry registry) {
         return new NatsListenerMeters(listeners, registry);
+    }
+
+    @Bean
+    NatsCacheMeters natsCacheMeters(ListableBeanFactory beans, MeterRegistry registry) {
+        return new NatsCacheMeters(beans, registry);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.autoconfigure.health.NatsOutboxHealthAutoConfiguration;
 import dev.natsbroker.autoconfigure.metrics.NatsOutboxMetricsAutoConfiguration;
+import dev.natsbroker.autoconfigure.metrics.ShippedQueries;
 import dev.natsbroker.spring.outbox.JdbcInbox;
 import dev.natsbroker.spring.outbox.JdbcOutbox;
 import dev.natsbroker.spring.transaction.Inbox;
@@ -144,6 +145,7 @@ class NatsOutboxAutoConfigurationTest {
                     == 1);
             await().until(() ->
                     meters.get("nats.outbox.age").tag("state", "parked").gauge().value() > 0);
+            ShippedQueries.assertMetricsExist("nats_outbox_", meters);
             await().until(() -> meters.get("nats.inbox.rows").gauge().value() == 1);
         });
     }

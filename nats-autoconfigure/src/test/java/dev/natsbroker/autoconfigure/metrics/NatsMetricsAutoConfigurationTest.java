@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
+import dev.natsbroker.autoconfigure.client.NatsCacheAutoConfiguration;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.Subscribe;
 import dev.natsbroker.spring.config.CoreListenerEndpoint;
@@ -18,15 +19,19 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.micrometer.metrics.autoconfigure.export.simple.SimpleMetricsExportAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
 import org.springframework.context.ApplicationContext;
 
 @Tag("full")
@@ -54,6 +59,46 @@ class NatsMetricsAutoConfigurationTest {
                 .tags(tags)
                 .gauge()
                 .value();
+    }
+
+    static class Billing {
+        @JetStreamListener(stream = "BILLS", consumer = "billing")
+        void bill(String order) {}
+    }
+
+    @Test
+    void shouldHaveTheMetersOfTheShippedAlerts() {
+        contextRunner
+                .withBean(Billing.class)
+                .run(context ->
+                        ShippedQueries.assertMetricsExist("nats_listener_", context.getBean(MeterRegistry.class)));
+    }
+
+    @Test
+    void shouldCountTheHitsAndMissesOfCachesWheneverTheyAreCreated() {
+        contextRunner
+                .withConfiguration(AutoConfigurations.of(NatsCacheAutoConfiguration.class))
+                .withPropertyValues(
+                        "nats.cache.enabled=true",
+                        "spring.application.name=shop",
+                        "nats.cache.value-types.declared=java.lang.String")
+                .run(context -> {
+                    for (String name : List.of("declared", "later")) {
+                        Cache cache = Objects.requireNonNull(
+                                context.getBean(CacheManager.class).getCache(name));
+
+                        for (int i = 0; i < 3; i++) {
+                            cache.get("key", () -> "value");
+                        }
+
+                        assertThat(count(context, "cache.gets", "cache", name, "result", "hit"))
+                                .isEqualTo(2);
+                        assertThat(count(context, "cache.gets", "name", name, "result", "miss"))
+                                .isEqualTo(1);
+                        assertThat(count(context, "cache.puts", "cache", name, "cache.manager", "cacheManager"))
+                                .isEqualTo(1);
+                    }
+                });
     }
 
     @Test

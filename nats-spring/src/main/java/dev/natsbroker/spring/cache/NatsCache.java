@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ public final class NatsCache extends AbstractValueAdaptingCache {
     private final Duration loadWait;
     private final KeyLocks loading = new KeyLocks();
     private final Map<String, CompletableFuture<@Nullable Object>> retrieving = new ConcurrentHashMap<>();
+    private final LongAdder hits = new LongAdder();
+    private final LongAdder misses = new LongAdder();
+    private final LongAdder puts = new LongAdder();
 
     NatsCache(
             String name,
@@ -71,8 +75,29 @@ public final class NatsCache extends AbstractValueAdaptingCache {
         return configuration;
     }
 
+    /** How many reads of this instance have found an entry. */
+    public long hits() {
+        return hits.sum();
+    }
+
+    /** How many reads of this instance have found none. */
+    public long misses() {
+        return misses.sum();
+    }
+
+    /** How many entries this instance has stored. */
+    public long puts() {
+        return puts.sum();
+    }
+
     @Override
     protected @Nullable Object lookup(Object key) {
+        Object found = find(key);
+        (found == null ? misses : hits).increment();
+        return found;
+    }
+
+    private @Nullable Object find(Object key) {
         String encoded = CacheKeys.encode(key);
         byte[] stored = entries.get(encoded);
         return stored == null ? null : toStoreValue(values.read(encoded, stored));
@@ -86,6 +111,7 @@ public final class NatsCache extends AbstractValueAdaptingCache {
     /** Stores an entry with its own time to live; null for no expiration. */
     public void put(Object key, @Nullable Object value, @Nullable Duration timeToLive) {
         entries.put(CacheKeys.encode(key), write(value), timeToLive);
+        puts.increment();
     }
 
     private byte[] write(@Nullable Object value) {
@@ -99,9 +125,10 @@ public final class NatsCache extends AbstractValueAdaptingCache {
         Duration timeToLive = configuration.timeToLive().of(key, value);
         for (int i = 0; i < CREATE_ATTEMPTS; i++) {
             if (entries.create(CacheKeys.encode(key), stored, timeToLive)) {
+                puts.increment();
                 return null;
             }
-            ValueWrapper present = get(key);
+            ValueWrapper present = toValueWrapper(find(key));
             if (present != null) {
                 return present;
             }
@@ -145,7 +172,7 @@ public final class NatsCache extends AbstractValueAdaptingCache {
         String encoded = CacheKeys.encode(key);
         boolean locked = lock(encoded, key);
         try {
-            ValueWrapper present = get(key);
+            ValueWrapper present = toValueWrapper(find(key));
             return present == null ? load(key, valueLoader) : (T) present.get();
         } finally {
             loading.release(encoded, locked);

@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.support.AbstractCacheManager;
@@ -30,6 +32,7 @@ public final class NatsCacheManager extends AbstractCacheManager implements Envi
     private Duration loadWait = LOAD_WAIT;
     private boolean dynamic = true;
     private @Nullable String applicationName;
+    private volatile Consumer<NatsCache> onCreation = cache -> {};
 
     /** Creates a manager that creates caches on demand, all with the same configuration. */
     public NatsCacheManager(
@@ -100,7 +103,24 @@ public final class NatsCacheManager extends AbstractCacheManager implements Envi
     private NatsCache newCache(String name, NatsCacheConfiguration configuration) {
         String owner = configuration.isBucketChosen() ? "" : KeyTokens.prefixOf(requireApplicationName());
         String prefix = owner + KeyTokens.encode(name) + ".";
-        return new NatsCache(name, prefix, configuration, keyValue, converters, executor, loadWait);
+        NatsCache cache = new NatsCache(name, prefix, configuration, keyValue, converters, executor, loadWait);
+        onCreation.accept(cache);
+        return cache;
+    }
+
+    /**
+     * Passes the caches that exist to {@code action}, and later each that is created.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void forEachCache(Consumer<NatsCache> action) {
+        onCreation = action;
+        for (String name : getCacheNames()) {
+            if (lookupCache(name) instanceof NatsCache cache) {
+                action.accept(cache);
+            }
+        }
     }
 
     private String requireApplicationName() {
