@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.autoconfigure.client.NatsConnectionDetails;
+import dev.natsbroker.autoconfigure.client.NatsProperties;
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import dev.natsbroker.broker.config.UserOptions;
 import dev.natsbroker.spring.Wait;
+import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.starter.OperatorKeys.User;
 import dev.natsbroker.test.NatsBrokerExtension;
 import io.nats.client.Connection;
@@ -102,6 +106,41 @@ class LoginsTest {
         Path file = Files.writeString(folder.resolve("alice.creds"), alice.credentials());
 
         assertThat(login(server(), "nats.credentials-file=file:" + file)).isEqualTo(alice.key());
+    }
+
+    @Test
+    void shouldFindACredentialsFileByItsPathAlone() throws Exception {
+        User alice = KEYS.user(false);
+        Files.writeString(folder.resolve("alice.creds"), alice.credentials());
+
+        assertThat(login(server(), "secrets=" + folder, "nats.credentials-file=${secrets}/alice.creds"))
+                .isEqualTo(alice.key());
+    }
+
+    @Test
+    void shouldLogInWithAPasswordThatHasBeenBoundAgain() throws Exception {
+        BrokerOptionsBuilder options =
+                patient(BrokerOptions.builder().host("127.0.0.1").port(-1));
+        try (NatsBroker broker = NatsBroker.builder()
+                        .options(options.users(UserOptions.of("shop", "first")).build())
+                        .start();
+                ConfigurableApplicationContext context = application(
+                                broker.clientUri().toString(), "nats.username=shop", "nats.password=first")
+                        // A refused attempt to reconnect lasts for the whole timeout.
+                        .run("--nats.connect-timeout=2s", "--nats.startup=wait")) {
+            NatsConnectionFactory connections = context.getBean(NatsConnectionFactory.class);
+
+            context.getBean(NatsProperties.class).setPassword("second");
+            broker.reload(options.users(UserOptions.of("shop", "second")).build());
+
+            await().ignoreExceptions()
+                    .until(() -> "second"
+                                    .equals(String.valueOf(connections
+                                            .getConnection()
+                                            .getOptions()
+                                            .getPasswordChars()))
+                            && userOf(connections.getConnection()).equals("shop"));
+        }
     }
 
     @Test

@@ -7,6 +7,9 @@ import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.io.FileSystemResource;
+import org.springframework.core.io.Resource;
+import org.springframework.util.ResourceUtils;
 
 /**
  * Checks each property before it is bound, because Spring Boot's report of a later failure would print its value, which may be a secret.
@@ -42,6 +45,20 @@ final class StrictBindHandler extends AbstractBindHandler {
             }
         }
         return super.onStart(name, target, context);
+    }
+
+    /** Spring looks for a location without a prefix on the class path, or in the web application. People mean a file by it. */
+    @Override
+    public @Nullable Object onSuccess(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+        if (active && result instanceof Resource resource && !resource.exists()) {
+            String location =
+                    context.getBinder().bind(name, Bindable.of(String.class)).get();
+            if (!ResourceUtils.isUrl(location)) {
+                return super.onSuccess(name, target, context, new FileSystemResource(location));
+            }
+        }
+        return super.onSuccess(name, target, context, result);
     }
 
     @Override
