@@ -145,7 +145,10 @@ class PackageDependenciesTest {
 
     @Test
     void shouldUseBeanValidationOnlyBehindItsGuard() {
-        onlyIn("jakarta.validation..", "annotation.DefaultListenerBeans$Validating");
+        onlyIn(
+                "jakarta.validation..",
+                "annotation.DefaultListenerBeans$Validating",
+                "listener.method.ArgumentConstraints");
     }
 
     @Test
