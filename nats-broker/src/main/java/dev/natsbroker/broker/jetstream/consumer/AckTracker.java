@@ -387,11 +387,24 @@ final class AckTracker {
             if (entry < pending.limit()
                     && pending.isUsed(entry)
                     && pending.sequence(entry) <= toSequence
-                    && !context.store.has(pending.sequence(entry))
-                    && state.kept(pending.sequence(entry)) == null) {
-                context.misses.addTracked(entry, cause);
-                context.drop(entry, "it was purged");
+                    && !context.store.has(pending.sequence(entry))) {
+                dropPurged(entry, cause);
             }
+        }
+    }
+
+    /** The same for one message that a purge has removed. */
+    void purgedOne(long sequence, MissCause cause) {
+        int entry = pending.find(sequence);
+        if (entry != PendingMessages.NONE) {
+            dropPurged(entry, cause);
+        }
+    }
+
+    private void dropPurged(int entry, MissCause cause) {
+        if (state.kept(pending.sequence(entry)) == null) {
+            context.misses.addTracked(entry, cause);
+            context.drop(entry, "it was purged");
         }
     }
 }

@@ -389,17 +389,40 @@ public final class Consumer implements StreamListener {
         long undelivered = pendingCount.value();
         push.purged(filter, fromSequence);
         acks.purged(toSequence, cause);
-        long next = new StartPosition(context).afterPurge(filter, first);
-        state.raiseFloor(next);
-        if (state.pending().pendingCount() < before) {
-            acks.removed();
-        }
         context.cursor.forgetPurged(fromSequence, toSequence);
-        context.cursor.raise(next);
-        extensions.purged();
+        passPurged(filter, first, before);
         pendingCount.recount();
         context.misses.add(cause, undelivered - pendingCount.value());
         schedule();
+    }
+
+    @Override
+    public void purgedFew(byte[] subject, long[] sequences, long first, MissCause cause) {
+        if (!context.isOpen || !context.filter().matches(subject, 0, subject.length)) {
+            return;
+        }
+        int before = state.pending().pendingCount();
+        long undelivered = pendingCount.value();
+        for (long sequence : sequences) {
+            push.removed(sequence, subject, 0, subject.length);
+            pendingCount.removed(sequence, subject, 0, subject.length);
+            context.cursor.forget(sequence);
+            acks.purgedOne(sequence, cause);
+        }
+        passPurged(subject, first, before);
+        context.misses.add(cause, undelivered - pendingCount.value());
+        schedule();
+    }
+
+    /** Raises the ack floor and the cursor over what a purge has emptied. */
+    private void passPurged(byte[] filter, long first, int pendingBefore) {
+        long next = new StartPosition(context).afterPurge(filter, first);
+        state.raiseFloor(next);
+        if (state.pending().pendingCount() < pendingBefore) {
+            acks.removed();
+        }
+        context.cursor.raise(next);
+        extensions.purged();
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigBuilder;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
+import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.memory.MemoryStreamStore;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Inbox;
@@ -80,6 +81,10 @@ final class ConsumerFixture implements AutoCloseable {
     }
 
     ConsumerFixture(RetentionPolicy retention, UnaryOperator<StreamConfigBuilder> settings) {
+        this(retention, settings, new MemoryStreamStore(1));
+    }
+
+    ConsumerFixture(RetentionPolicy retention, UnaryOperator<StreamConfigBuilder> settings, StreamStore store) {
         StreamConfig config = settings.apply(StreamConfig.builder()
                         .name("S")
                         .subjects(List.of("s.>"))
@@ -97,7 +102,7 @@ final class ConsumerFixture implements AutoCloseable {
                     lane.host(),
                     config,
                     lane.clock().now(),
-                    new MemoryStreamStore(1),
+                    store,
                     new BatchQuota(JetStreamBatchOptions.defaults()));
             made.start();
             return made;

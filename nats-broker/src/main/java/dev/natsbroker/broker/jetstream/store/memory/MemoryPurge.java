@@ -76,7 +76,8 @@ final class MemoryPurge implements Purge {
             if (left <= 0) {
                 return 0;
             }
-            long end = Math.min(below - 1, at + SPAN);
+            // The messages of one subject are chained, so none between them is looked at.
+            long end = filter.isLiteral() ? below - 1 : Math.min(below - 1, at + SPAN);
             long next = store.nextMatching(filter, at, end);
             if (next == 0) {
                 // The next message may be billions of sequences away.

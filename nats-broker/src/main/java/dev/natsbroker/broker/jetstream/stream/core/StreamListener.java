@@ -34,6 +34,15 @@ public interface StreamListener {
     /** Messages that match {@code filter} between the two sequences (inclusive) were purged; the stream starts at {@code first} now. */
     void purged(byte[] filter, long fromSequence, long toSequence, long first, MissCause cause);
 
+    /**
+     * Instead of {@link #purged}, for a purge of one subject whose few messages are known, so that nothing else has to be looked at.
+     *
+     * @param sequences those that were removed, in ascending order; at least one
+     */
+    default void purgedFew(byte[] subject, long[] sequences, long first, MissCause cause) {
+        purged(subject, sequences[0], sequences[sequences.length - 1], first, cause);
+    }
+
     /** Whether the consumer's filter matches this subject. For interest retention. */
     boolean isInterestedIn(byte[] subject, int offset, int length);
 

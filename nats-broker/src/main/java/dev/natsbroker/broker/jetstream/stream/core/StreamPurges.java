@@ -7,9 +7,12 @@ import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
+import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The purges of a stream. A large purge runs in steps while the stream stores and delivers other messages; messages stored after it has
@@ -29,7 +32,11 @@ public final class StreamPurges {
 
         private final MissCause cause;
 
+        /** Null after the first step. */
+        private byte @Nullable [] unstarted;
+
         Running(byte[] filter, long below, long keep, MissCause cause) {
+            this.unstarted = filter;
             this.cause = cause;
             this.purge = store.beginPurge(filter, below, keep);
             boolean isAll = filter.length == 1 && filter[0] == '>' && keep == 0;
@@ -43,6 +50,8 @@ public final class StreamPurges {
             }
             try {
                 stepCause = cause;
+                stepMessages = unstarted == null ? null : fewMessagesOf(unstarted);
+                unstarted = null;
                 int left = purge.step(work);
                 usage.flush();
                 commit.removed();
@@ -55,12 +64,20 @@ public final class StreamPurges {
                 running.remove(this);
                 completeExceptionally(store.hasFailed() ? new UnknownOutcomeException(commit.failure()) : e);
                 return work;
+            } finally {
+                stepMessages = null;
             }
         }
     }
 
     /** Counting the messages of this many subjects is one unit of work. */
     private static final int SUBJECTS_OF_A_UNIT = 64;
+
+    /** Up to this many messages of a purged subject are reported one by one. */
+    private static final int FEW = 256;
+
+    /** Those reports cannot be spread over several turns, because a consumer may recount in between. */
+    private static final int NOTICES_AT_ONCE = 8 * IncrementalTasks.TURN;
 
     private final StreamContext context;
     private final WritableStore store;
@@ -74,6 +91,9 @@ public final class StreamPurges {
 
     /** The cause of the purge whose step runs, in which the store reports its end. */
     private MissCause stepCause = MissCause.PURGE;
+
+    /** The messages that the subject of that purge had before the step, if they were few and nothing has been removed unreported. */
+    private long @Nullable [] stepMessages;
 
     /** @param onBegin runs before each purge */
     public StreamPurges(
@@ -113,9 +133,33 @@ public final class StreamPurges {
         return begin(EVERYTHING, store.lastSequence() + 1, 0, MissCause.PURGE);
     }
 
-    /** Notifies the consumers of a completed purge, in steps: each recounts its pending messages. */
+    private long @Nullable [] fewMessagesOf(byte[] filter) {
+        if (running.size() > 1
+                || !notified.isDone()
+                || listeners.isEmpty()
+                || Subjects.hasWildcard(filter, 0, filter.length)
+                || store.countOf(filter, 0, filter.length) > FEW) {
+            return null;
+        }
+        SubjectFilter subject = SubjectFilter.of(filter);
+        return LongStream.iterate(
+                        store.nextMatching(subject, store.firstSequence()),
+                        sequence -> sequence > 0,
+                        sequence -> store.nextMatching(subject, sequence + 1))
+                .toArray();
+    }
+
+    /** Notifies the consumers of a completed purge. Unless its messages are known, each recounts its pending ones, which is done in steps. */
     public void notifyConsumers(byte[] filter, long from, long to) {
         List<StreamListener> consumers = listeners.mayOverlap(SubjectFilter.of(filter));
+        long[] removed = stepMessages == null
+                ? new long[0]
+                : LongStream.of(stepMessages).filter(each -> !store.has(each)).toArray();
+        stepMessages = null;
+        if (removed.length > 0 && (long) removed.length * consumers.size() <= NOTICES_AT_ONCE) {
+            consumers.forEach(consumer -> consumer.purgedFew(filter, removed, store.firstSequence(), stepCause));
+            return;
+        }
         int cost = 1 + (int) Math.min(IncrementalTasks.TURN, store.subjectCount() / SUBJECTS_OF_A_UNIT);
         CompletableFuture<Void> done = new CompletableFuture<>();
         notified = done;

@@ -28,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +92,7 @@ public final class ScheduledMessages {
         }
         byte[] scheduler = from.copy(PublishHeader.SCHEDULER);
         if (DelayedSubjects.areSchedulerOf(from)) {
-            // A purge would visit all other schedules, and count as a miss of the consumers.
+            // A purge would count as a miss of the consumers.
             long waiting = store.lastOf(scheduler, 0, scheduler.length);
             if (waiting > 0) {
                 context.store().remove(waiting, false);
@@ -167,10 +168,19 @@ public final class ScheduledMessages {
 
     /** Messages were purged. */
     public void purged(byte[] filter, long fromSequence, long toSequence) {
-        if (table.size() > 0) {
-            table.removeIf(entry -> entry.sequence() >= fromSequence
-                    && entry.sequence() <= toSequence
-                    && Subjects.matches(filter, entry.subject().getBytes(StandardCharsets.ISO_8859_1)));
+        if (table.size() == 0) {
+            return;
+        }
+        Predicate<ScheduleTable.Entry> isInRange =
+                entry -> entry.sequence() >= fromSequence && entry.sequence() <= toSequence;
+        if (Subjects.hasWildcard(filter, 0, filter.length)) {
+            table.removeIf(isInRange.and(
+                    entry -> Subjects.matches(filter, entry.subject().getBytes(StandardCharsets.ISO_8859_1))));
+            return;
+        }
+        ScheduleTable.Entry entry = table.get(ScheduleChecks.key(filter, 0, filter.length));
+        if (entry != null && isInRange.test(entry)) {
+            table.remove(entry.subject());
         }
     }
 

@@ -290,6 +290,27 @@ class LargeStreamTest {
 
     @Test
     @Tag("full")
+    void shouldPurgeMostMessagesInOneStepWhileTheSubjectsAreInMemory() throws IOException {
+        IntStream.range(0, 70_000).forEach(i -> append("key." + (i < 69_950 ? i % 3 : 1)));
+
+        Purge purge = store.beginPurge(bytes(">"), 69_951, 0);
+
+        assertThat(purge.step(10)).isPositive();
+        append("key.2");
+        for (int round = 0; round < 2; round++) {
+            assertThat(List.of(
+                            store.messages(), store.subjectCount(), lastOf("key.0"), lastOf("key.1"), lastOf("key.2")))
+                    .containsExactly(51L, 2L, 0L, 70_000L, 70_001L);
+            assertThat(store.maySubjectExceed(1_000))
+                    .as("only subjects on disk rule that out")
+                    .isTrue();
+            rig.checkpoint(store);
+            store = rig.crashAndOpen();
+        }
+    }
+
+    @Test
+    @Tag("full")
     void shouldPurgeMostMessagesInOneStepAndNotSearchManyForIds() throws IOException {
         rig.options = new FileStoreOptions(
                 256 << 10, 4 << 10, 1 << 20, 2, new DiskIndexOptions(4 << 20, 1 << 10, 1 << 10, 42));

@@ -345,7 +345,7 @@ class IncrementalTasksTest {
                     .streamLane()
                     .lane()
                     .ask(() -> {
-                        var begun = s.stream().operations().purge("s.1", 0, 0);
+                        var begun = s.stream().operations().purge("*.1", 0, 0);
                         assertThat(begun).isNotDone();
                         assertThat(told).hasValueLessThan(100);
                         return begun;

@@ -16,6 +16,9 @@ public final class MessageRemoval {
     private static final int AT_ONCE_MIN = 1 << 16;
     private static final int KEPT_AT_ONCE_MAX = 1 << 18;
 
+    /** Subjects in memory are subtracted quickly, so fewer kept messages are worth a turn that cannot be divided. */
+    private static final int KEPT_IN_MEMORY_MAX = 1 << 14;
+
     private final StoreContext context;
     private final SubjectCatalog subjects;
     private final Segments segments;
@@ -209,7 +212,8 @@ public final class MessageRemoval {
 
     /** Whether {@link #clearAtOnce} is much faster than {@link #clear} for a purge that leaves this many messages. */
     boolean prefersAtOnce(long kept) {
-        return subjects.isOnDisk() && kept <= KEPT_AT_ONCE_MAX && totals.messages() > Math.max(AT_ONCE_MIN, 4 * kept);
+        return kept <= (subjects.isOnDisk() ? KEPT_AT_ONCE_MAX : KEPT_IN_MEMORY_MAX)
+                && totals.messages() > Math.max(AT_ONCE_MIN, 4 * kept);
     }
 
     /** Removes all messages before {@code end} by whole segments, and derives the subjects from the rest. {@link #cleared} must follow. */
@@ -228,7 +232,7 @@ public final class MessageRemoval {
                 }
             }
         }
-        subjects.rebuild();
+        subjects.recount();
     }
 
     /** Ends a series of {@link #clear}: records the range as deleted, and finds the oldest message that is left. */

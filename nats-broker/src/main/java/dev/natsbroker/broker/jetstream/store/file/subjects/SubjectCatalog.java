@@ -286,11 +286,28 @@ public final class SubjectCatalog {
         rebuild();
     }
 
+    /** Derives the catalog from the messages again, after most were removed. It stays in memory if it is there. */
+    public void recount() {
+        if (isOnDisk()) {
+            rebuild();
+            return;
+        }
+        isIncomplete = true;
+        resident = new ResidentSubjects(seed);
+        entries = resident;
+        derive();
+        trigger.measure(resident.table.bytes());
+    }
+
     /** Derives the catalog from the messages again, on disk. */
     public void rebuild() {
         isIncomplete = true;
         spilled.clear();
         moveToDisk();
+        derive();
+    }
+
+    private void derive() {
         fingerprint = 0;
         context.progress().markDirty();
         boolean outer = context.readErrors().repeatable(false);
