@@ -20,7 +20,7 @@ final class HostedLane extends Lane {
     private final BrokerClock clock;
     private final Relocation relocation;
     private final AtomicBoolean awake = new AtomicBoolean();
-    private final Runnable batch = this::runBatch;
+    private final GuardedTask batch = this::runBatch;
     /** Whether the host's thread is in a task of this lane; accessed by that thread only. */
     private boolean running;
     /** The time of the batches since the lane last yielded; accessed by the host's thread only. */

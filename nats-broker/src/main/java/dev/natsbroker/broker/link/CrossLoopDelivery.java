@@ -38,7 +38,6 @@ public final class CrossLoopDelivery {
     private final Queue<Transfer> arrived = new ArrayDeque<>();
 
     private final Queue<OutboundLink> unflushed = new ArrayDeque<>();
-    private final Runnable receive = this::receive;
 
     CrossLoopDelivery(int number, LoopContext[] loops) {
         this.number = number;
@@ -81,7 +80,7 @@ public final class CrossLoopDelivery {
                 outgoing[i] = null;
                 CrossLoopDelivery target = loops[i].crossLoop();
                 // A loop that has stopped will not drain its queue.
-                if (!loops[i].tryExecute(target.receive) && target.incoming.remove(transfer)) {
+                if (!loops[i].wakeToReceive() && target.incoming.remove(transfer)) {
                     release(transfer);
                 }
             }

@@ -210,7 +210,7 @@ public final class Inbound implements PausableSender {
         }
         stalled = true;
         setAutoRead(false);
-        loop.eventLoop().schedule(this::endStall, nanos, TimeUnit.NANOSECONDS);
+        loop.schedule(this::endStall, nanos, TimeUnit.NANOSECONDS);
     }
 
     private void endStall() {
@@ -244,7 +244,7 @@ public final class Inbound implements PausableSender {
 
     /** Uses real time, because it waits for a socket. */
     private void checkLinksAfter(long nanos) {
-        loop.eventLoop().schedule(() -> checkLinks(nanos), nanos, TimeUnit.NANOSECONDS);
+        loop.schedule(() -> checkLinks(nanos), nanos, TimeUnit.NANOSECONDS);
     }
 
     private void checkLinks(long waitedNanos) {

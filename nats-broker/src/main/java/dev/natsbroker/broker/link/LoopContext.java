@@ -14,6 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -44,6 +45,8 @@ public final class LoopContext implements LaneHost {
     private final LongAdder throttledNanos = new LongAdder();
     private final PublishingThreads publishingThreads;
     private final CrossLoopDelivery crossLoop;
+    private final TaskGuard guard = new TaskGuard();
+    private final Runnable receive;
     private final Router router;
     private final Timers timers;
     private final OutboundMemory outboundMemory;
@@ -68,19 +71,20 @@ public final class LoopContext implements LaneHost {
         this.publishingThreads = publishingThreads;
         this.outboundMemory = outboundMemory;
         this.crossLoop = publishingThreads.add();
+        this.receive = guard.around(crossLoop::receive);
         this.router =
                 new Router(new DeliveryBatch(crossLoop.number(), crossLoop::wakeLoops), random, this::publishLater);
         this.timers = new Timers(clock, new Timers.Wakeup() {
             @Override
             public void execute(Runnable task) {
                 if (!eventLoop.isShuttingDown()) {
-                    eventLoop.execute(task);
+                    eventLoop.execute(guard.around(task));
                 }
             }
 
             @Override
             public Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
-                return eventLoop.schedule(task, delay, unit);
+                return eventLoop.schedule(guard.around(task), delay, unit);
             }
         });
     }
@@ -117,13 +121,13 @@ public final class LoopContext implements LaneHost {
 
     @Override
     public Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        return eventLoop.schedule(task, delay, unit);
+        return eventLoop.schedule(guard.around(task), delay, unit);
     }
 
     /** Runs {@code task} on the loop's thread. */
     @Override
     public void execute(Runnable task) {
-        eventLoop.execute(task);
+        eventLoop.execute(guard.around(task));
     }
 
     /** Runs {@code task} on the loop's thread, immediately if called there. Dropped during shutdown, when one loop may terminate before another. */
@@ -138,7 +142,7 @@ public final class LoopContext implements LaneHost {
     /** Runs {@code task} once the loop has handled its sockets: for long work that is split into steps. Dropped during shutdown. */
     public void executeNext(Runnable task) {
         try {
-            eventLoop.schedule(task, 0, TimeUnit.NANOSECONDS);
+            eventLoop.schedule(guard.around(task), 0, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopping) {
             // the broker is stopping
         }
@@ -156,11 +160,21 @@ public final class LoopContext implements LaneHost {
     /** Like {@link #execute}, but returns false if the loop rejects the task because the broker is stopping. */
     public boolean tryExecute(Runnable task) {
         try {
-            eventLoop.execute(task);
+            eventLoop.execute(guard.around(task));
             return true;
         } catch (RejectedExecutionException stopping) {
             return false;
         }
+    }
+
+    /** Has the loop take the deliveries of other threads; returns false if the broker is stopping. */
+    boolean wakeToReceive() {
+        return tryExecute(receive);
+    }
+
+    /** Sets who learns of the failures of the loop's tasks. Any thread. */
+    public void reportFailuresTo(Consumer<Throwable> listener) {
+        guard.reportTo(listener);
     }
 
     /**

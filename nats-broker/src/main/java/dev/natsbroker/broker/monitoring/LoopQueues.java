@@ -10,7 +10,7 @@ public final class LoopQueues {
 
     /** Tasks that other threads handed to the loop and that it has not run yet. Callable from any thread. */
     public static int pendingTasks(LoopContext loop) {
-        Executor executor = loop.eventLoop();
+        Executor executor = loop;
         return executor instanceof SingleThreadEventExecutor single ? single.pendingTasks() : 0;
     }
 }

@@ -37,7 +37,7 @@ public record MatchCounts(long hits, long misses, long cached, long receivers, i
     }
 
     private static CompletableFuture<MatchCounts> ask(LoopContext loop, List<Account> accounts) {
-        Executor owner = loop.eventLoop();
+        Executor owner = loop;
         try {
             return CompletableFuture.supplyAsync(() -> countedBy(loop, accounts), owner)
                     .completeOnTimeout(NONE, ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS);

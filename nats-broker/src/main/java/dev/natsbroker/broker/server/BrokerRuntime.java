@@ -83,6 +83,7 @@ public final class BrokerRuntime {
         BrokerClock clock = environment.clock();
         MemoryWatch memory = refusals.memory();
         Network network = environment.machine().network(options.engine(), clock, environment.random());
+        network.contexts().forEach(loop -> loop.reportFailuresTo(refusals::caught));
         ControlLane control =
                 ControlLane.start(environment, network.contexts().get(0).publishingThreads(), memory);
         refusals.summarizeOn(control.lane());

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
 import java.io.IOException;
@@ -17,7 +19,14 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** An {@link OutOfMemoryError} hits one connection, and says something about the server. */
 class OutOfMemoryHealthTest {
@@ -72,6 +81,41 @@ class OutOfMemoryHealthTest {
 
             client.readUntilClosed();
             assertThat(health(broker).body()).contains("memory ran out", "Direct buffer");
+        } finally {
+            broker.stop();
+        }
+    }
+
+    static Stream<Named<BiConsumer<LoopContext, Runnable>>> waysToRunATask() {
+        return Stream.of(
+                Named.of("execute", LoopContext::execute),
+                Named.of("tryExecute", LoopContext::tryExecute),
+                Named.of("executeNext", LoopContext::executeNext),
+                Named.of("schedule", (loop, task) -> loop.schedule(task, 1, TimeUnit.NANOSECONDS)),
+                Named.of(
+                        "a timer",
+                        (loop, task) -> loop.execute(() -> loop.timers().after(0, task))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("waysToRunATask")
+    void shouldLearnOfAnErrorInATaskOfAnEventLoop(BiConsumer<LoopContext, Runnable> way) throws Exception {
+        NatsBroker broker = NatsBroker.start(BrokerOptions.builder()
+                .host("127.0.0.1")
+                .port(0)
+                .monitor(monitor -> monitor.httpPort(-1))
+                .build());
+        try {
+            LoopContext loop = broker.view().loops().get(0);
+            CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+            way.accept(loop, () -> {
+                loop.execute(() -> ended.complete(true));
+                throw new OutOfMemoryError("in a task");
+            });
+
+            assertThat(ended).succeedsWithin(Await.LIMIT);
+            assertThat(health(broker).body()).contains("memory ran out", "in a task");
         } finally {
             broker.stop();
         }
