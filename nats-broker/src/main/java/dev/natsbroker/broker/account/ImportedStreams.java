@@ -4,6 +4,7 @@ import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.SubjectPairing;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -96,6 +97,23 @@ public final class ImportedStreams {
         return shadows.getOrDefault(subscription, List.of()).stream()
                 .mapToInt(shadow -> SHADOW_BYTES + shadow.interest().heapBytesOf(shadow.subscription()))
                 .sum();
+    }
+
+    /** The most that the shadows of subscriptions to these subjects would take. */
+    long heapBytesOf(List<String> subjects) {
+        long bytes = 0;
+        for (StreamImport imported : imports) {
+            SubjectPairing toExporter = imported.subjects().reversed();
+            List<String> filters = new ArrayList<>();
+            for (String subject : subjects) {
+                byte[] filter = toExporter.mapFilter(subject.getBytes(StandardCharsets.UTF_8));
+                if (filter != null) {
+                    filters.add(new String(filter, StandardCharsets.UTF_8));
+                }
+            }
+            bytes += (long) SHADOW_BYTES * filters.size() + SubscriptionSize.ofAll(filters);
+        }
+        return bytes;
     }
 
     /** Handles a removed subscription of the account. */

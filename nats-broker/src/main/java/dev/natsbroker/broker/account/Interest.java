@@ -171,6 +171,12 @@ public final class Interest {
                 + (streams == null ? 0 : streams.heapBytesOf(subscription));
     }
 
+    /** The heap that subscriptions to these subjects would take in the accounts from which this one imports streams. */
+    public long shadowBytesOf(List<String> subjects) {
+        ImportedStreams streams = imported;
+        return streams == null ? 0 : streams.heapBytesOf(subjects);
+    }
+
     /** The heap of the index that counts for no subscription. */
     public long inheritedBytes() {
         return inheritedNodes.held();

@@ -156,7 +156,9 @@ class HeapEstimatesTest extends RefusalFixture {
         "@.#.a.b.c.d.e.f.g.h,false",
         "@.#.a.b.c.d.e.f.g.h,true",
         "@.a.b.c.d.e.f.g.h.#,false",
-        "@.#.a.b.c.d.e.f.g.*,false"
+        "@.#.a.b.c.d.e.f.g.*,false",
+        "in.@.#,false",
+        "in.@.#.a.b.c.d.e.f.g.*,false"
     })
     void shouldCountTheSubjectsOfStreams(String pattern, boolean allowsSchedules) {
         js.stream("S", "'storage':'memory'");

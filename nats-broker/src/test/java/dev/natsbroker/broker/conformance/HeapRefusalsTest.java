@@ -18,6 +18,7 @@ import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.HeapPlan;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -95,6 +96,26 @@ class HeapRefusalsTest extends RefusalFixture {
         IntStream.range(0, count).forEach(i -> heap.countStream("S" + i, null, true));
         assertThat(budget().total()).isLessThan(idle + 100_000);
         jetStream().stream("T", "");
+    }
+
+    @Test
+    void shouldRefuseAStreamForTheCopiesThatImportsMakeOfItsSubjects() {
+        String imports = IntStream.range(0, 100)
+                .mapToObj(i -> "{stream: {account: B, subject: 'b%d.>'}, to: 'in.>'}".formatted(i))
+                .collect(Collectors.joining(","));
+        start("", """
+                no_auth_user: a
+                accounts {
+                  A { jetstream: enabled, users: [{user: a, password: p}], imports: [%s] }
+                  B { exports: [{stream: '>'}] }
+                }""".formatted(imports));
+        JetStreamWire wire = jetStream();
+        String deep = ".a".repeat(1_000) + ".*";
+        leave((budget().max() - budget().limit()) * 3 / 8 + (16 << 20));
+
+        wire.stream("OWN", "'subjects':['own" + deep + "']");
+        assertThat(wire.api("STREAM.CREATE.S", "{'name':'S','subjects':['in" + deep + "']}"))
+                .contains("10023");
     }
 
     @Test

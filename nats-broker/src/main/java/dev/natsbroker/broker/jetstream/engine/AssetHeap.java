@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.account.Interest;
 import dev.natsbroker.broker.account.SubscriptionSize;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
@@ -39,6 +40,7 @@ public final class AssetHeap {
 
     private final boolean isClustered;
     private final HeapBudget budget;
+    private final Interest interest;
     private final HeapBudget.Share streams;
     private final HeapBudget.Share consumers;
     private final Map<String, Size> sizeByStream = new HashMap<>();
@@ -53,7 +55,8 @@ public final class AssetHeap {
         }
     }
 
-    AssetHeap(HeapBudget budget, boolean isClustered) {
+    AssetHeap(HeapBudget budget, Interest interest, boolean isClustered) {
+        this.interest = interest;
         this.isClustered = isClustered;
         this.budget = budget;
         this.streams = budget.newShare();
@@ -154,10 +157,11 @@ public final class AssetHeap {
         return new JetStreamException(new ApiError(plain.code(), plain.errCode(), plain.description() + ": " + why));
     }
 
-    /** The subjects are in a trie of the account's captured subjects, and in one each of its schedules, the catalog, and the running stream. */
+    /** The subjects are in a trie of the account's captured subjects, and in one each of its schedules, the catalog, and the running stream. Stream imports copy them. */
     private Size sizeOf(StreamConfig config, boolean isHere) {
         int tries = 1 + (config.allowMsgSchedules() ? 1 : 0) + (isClustered ? 1 : 0) + (isHere ? 1 : 0);
-        long ofTokens = tries * SubjectSet.heapBytesOf(config.subjects());
+        long ofTokens = tries * SubjectSet.heapBytesOf(config.subjects())
+                + (isHere ? interest.shadowBytesOf(config.subjects()) : 0);
         return new Size(bytesOf(config) / (isHere ? 1 : ELSEWHERE_PART) + ofTokens, ofTokens);
     }
 

@@ -66,7 +66,7 @@ public final class JetStreamAccount {
     public JetStreamAccount(RegistryContext context, Account account, JetStreamAccountOptions limits) {
         this.context = context;
         this.account = account;
-        this.heap = new AssetHeap(account.heap(), context.isClustered());
+        this.heap = new AssetHeap(account.heap(), account.interest(), context.isClustered());
         this.resources = new AccountResources(limits, context.usage(), account.heap());
     }
 
