@@ -1,11 +1,15 @@
 package dev.natsbroker.broker.conformance;
 
 import static dev.natsbroker.broker.refusal.RefusalCause.CONNECTION_LIMIT;
+import static dev.natsbroker.broker.refusal.RefusalCause.HANDSHAKE_RATE;
 import static dev.natsbroker.broker.refusal.RefusalCause.HEAP_LIMIT;
 import static dev.natsbroker.broker.refusal.RefusalCause.LOGIN_REJECTED;
 import static dev.natsbroker.broker.refusal.RefusalCause.LOGIN_TIMEOUT;
+import static dev.natsbroker.broker.refusal.RefusalCause.LOGIN_UNDECIDED;
 import static dev.natsbroker.broker.refusal.RefusalCause.MESSAGE_TOO_LARGE;
+import static dev.natsbroker.broker.refusal.RefusalCause.MQTT_QUEUE_FULL;
 import static dev.natsbroker.broker.refusal.RefusalCause.REQUEST_DROPPED;
+import static dev.natsbroker.broker.refusal.RefusalCause.REQUEST_FAILED;
 import static dev.natsbroker.broker.refusal.RefusalCause.REQUEST_LIMIT;
 import static dev.natsbroker.broker.refusal.RefusalCause.SLOW_CONSUMER;
 import static dev.natsbroker.broker.refusal.RefusalCause.STORAGE_LIMIT;
@@ -15,13 +19,20 @@ import static dev.natsbroker.broker.refusal.RefusalCause.SUBSCRIPTION_LIMIT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.HeldThread;
 import dev.natsbroker.broker.SmallDirectMemory;
 import dev.natsbroker.broker.conformance.ServerLinks.Kind;
+import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
+import dev.natsbroker.broker.jetstream.api.archive.ArchiveWriter;
 import dev.natsbroker.broker.monitoring.findings.Finding;
 import dev.natsbroker.broker.monitoring.findings.FindingKind;
+import dev.natsbroker.broker.mqtt.MqttTestClient;
+import dev.natsbroker.broker.mqtt.TestConnect;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.runtime.HeapPlan;
+import dev.natsbroker.broker.transport.TlsFiles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +107,7 @@ class BystanderTest extends RefusalFixture {
                         pace + " subscribers: outbound memory",
                         t -> t.slowSubscribers(pace, 5, ""),
                         counted(SLOW_CONSUMER)),
+                new Row(pace + " WebSocket subscriber", t -> t.slowBrowser(pace), counted(SLOW_CONSUMER)),
                 new Row(pace + " MQTT subscriber", t -> t.slowDevice(pace), counted(SLOW_CONSUMER)),
                 new Row(pace + " leaf node", t -> t.slowLeafNode(pace, false), BystanderTest::hasClosedOneLink),
                 new Row(
@@ -148,7 +160,14 @@ class BystanderTest extends RefusalFixture {
                                         50,
                                         () -> t.keep(
                                                 RawClient.connect(t.server.port(), "\"user\":\"a\",\"pass\":\"no\""))),
-                        counted(LOGIN_REJECTED)));
+                        counted(LOGIN_REJECTED)),
+                new Row("the queue of bcrypt checks", BystanderTest::queueHashes, later(counted(LOGIN_UNDECIDED))),
+                new Row("the rate of TLS handshakes", BystanderTest::floodHandshakes, counted(HANDSHAKE_RATE)),
+                new Row(
+                        "the queue of an absent MQTT device",
+                        t -> t.fillSession(false),
+                        later(counted(MQTT_QUEUE_FULL))),
+                new Row("the queue of a stuck MQTT device", t -> t.fillSession(true), later(counted(MQTT_QUEUE_FULL))));
     }
 
     private static List<Row> jetStreamLimits() {
@@ -169,6 +188,7 @@ class BystanderTest extends RefusalFixture {
                         "the queue of API requests",
                         t -> t.serve("", "request_queue_limit: 200").floodApi(),
                         counted(REQUEST_DROPPED)),
+                new Row("restores that never end", BystanderTest::openRestores, counted(REQUEST_FAILED)),
                 new Row("open atomic batches", t -> t.serve("").openBatches(), counted(STREAM_BUSY)),
                 new Row(
                         "an account's storage",
@@ -192,6 +212,7 @@ class BystanderTest extends RefusalFixture {
         return List.of(
                 heapRow("subscriptions", many(20_000, i -> "SUB a " + i + "\r\n")),
                 heapRow("an incomplete message", "PUB a 1000000\r\n" + "x".repeat(999_000)),
+                new Row("heap for unanswered requests", BystanderTest::askSilentService, counted(HEAP_LIMIT)),
                 heapRow("streams", many(100, BystanderTest::creation)),
                 heapRow(
                         "tokens of stream subjects",
@@ -296,7 +317,11 @@ class BystanderTest extends RefusalFixture {
     private BystanderTest serve(String conf, String jetStream) {
         String all =
                 conf("", "server_name: near", conf).replaceFirst("jetstream \\{", "jetstream { " + jetStream + "\n");
-        server = keep(EmbeddedServer.start(all, new SmallDirectMemory(DIRECT_BYTES, warnings)));
+        return serve(EmbeddedServer.start(all, new SmallDirectMemory(DIRECT_BYTES, warnings)));
+    }
+
+    private BystanderTest serve(EmbeddedServer started) {
+        server = keep(started);
         healthy = jetStream();
         healthy.stream("WORK", "'storage':'file'");
         healthy.consumer("WORK", "W", "");
@@ -367,16 +392,139 @@ class BystanderTest extends RefusalFixture {
         jetStream().pull("WORK", "STUCK", "{'batch':100}");
     }
 
-    /** A share of the test stands for whatever else fills the heap, and leaves 2 MiB to streams and to connections. */
-    private void exhaustHeap(String... steps) {
+    /** Only two hashes are computed, and one of them has to be that of the healthy user. */
+    private void queueHashes() {
+        String hash = "'$2a$04$1yA6WgXEP2ujGy7vKP4iGuyqweZHrKz9EMTepqI5pYaY3F1XeQe8m'";
+        HeldThread hashing = new HeldThread("nats-passwords");
+        serve(EmbeddedServer.start(conf("", PATIENT, """
+                no_auth_user: healthy
+                accounts {
+                  HEALTHY { jetstream: enabled, users: [{user: healthy, password: p}, {user: u, password: %s}] }
+                  GREEDY { users: [{user: a, password: %1$s}] }
+                }""".formatted(hash)), hashing));
+        IntStream.range(0, 20).forEach(i -> knock("a", "guess" + i, i + 1));
+        RawClient user = knock("u", "secret", 21);
+
+        hashing.allow(2);
+
+        user.expectSilenceUntilPong();
+    }
+
+    /** Returns once the login is in the queue. */
+    private RawClient knock(String user, String password, int place) {
+        RawClient client = keep(server.open())
+                .sendConnect("\"name\":\"n\",\"user\":\"%s\",\"pass\":\"%s\"".formatted(user, password));
+        Await.until(
+                "login " + place,
+                () -> server.broker().view().clients().open().stream()
+                                .filter(each -> "n".equals(each.snapshot(false).name()))
+                                .count()
+                        == place);
+        LoopTurns.await(server.broker());
+        return client;
+    }
+
+    /** The rate is for all who use TLS on the port, so the healthy party does without. */
+    private void floodHandshakes() {
+        serve("allow_non_tls: true, tls { cert_file: '%s', key_file: '%s', connection_rate_limit: 2 }"
+                .formatted(TlsFiles.path("server-ec.pem"), TlsFiles.path("server-ec-key.pem")));
+        repeat(20, () -> keep(server.open()).trySend(new byte[] {0x16, 3, 1, 1, 0, 1}));
+        Await.until("a refusal", () -> refusals().total(HANDSHAKE_RATE) > 0);
+    }
+
+    /** A healthy device has the same subscription, and misses nothing. */
+    private void fillSession(boolean staysConnected) {
+        serve(EmbeddedServer.start(conf("max_queued_messages: 20, max_ack_pending: 10", PATIENT)));
+        MqttTestClient slow = device("slow");
+        slow.subscribe("feed", 1);
+        if (!staysConnected) {
+            slow.disconnect();
+        }
+        MqttTestClient display = device("display");
+        display.subscribe("feed", 1);
+        MqttTestClient sensor = device("sensor");
+        for (int i = 0; i < 60; i++) {
+            sensor.publish("feed", "m" + i, 1);
+            assertThat(display.acknowledge(display.receive()).text()).isEqualTo("m" + i);
+        }
+    }
+
+    private MqttTestClient device(String id) {
+        return keep(MqttTestClient.connected(server.mqttPort(), MqttTestClient.V3, TestConnect.kept(id)));
+    }
+
+    /** Each archive announces a consumer and stops, until no byte is left. The clock stands still, as if the sender trickled. */
+    private void openRestores() {
         serve(tenants("", ""));
+        JetStreamWire tenant = nats("a");
+        RawClient greedy = keep(RawClient.connect(server.port(), USER)).send("SUB r 1\r\n");
+        byte[] name = (ArchiveEntry.CONSUMERS + 'C').getBytes(ISO_8859_1);
+        int restores = 0;
+        String last = "";
+        for (int size = 64 << 20; size > 1_000; size /= 2) {
+            for (long i = size == 64 << 20 ? HeapPlan.RESTORES.limit() / size : 1; i >= 0; i--) {
+                ArchiveWriter archive = new ArchiveWriter();
+                archive.add(name, 0, name.length, 1, 0, 0, size);
+                archive.end();
+                last = beginRestore(tenant, "S" + restores++);
+                sendChunk(greedy, last, archive.take());
+            }
+        }
+        assertThat(sendChunk(greedy, last, new byte[0])).contains("restore one stream at a time");
+
+        ArchiveWriter backup = new ArchiveWriter();
+        backup.add(ArchiveEntry.file(ArchiveEntry.STATE, 1, "{}".getBytes(ISO_8859_1)));
+        backup.add(new ArchiveEntry("S".getBytes(ISO_8859_1), 1, 1, new byte[0], BODY.getBytes(ISO_8859_1)));
+        backup.end();
+        RawClient operator = client().send("SUB r 1\r\n");
+        String subject = beginRestore(healthy, "S");
+        sendChunk(operator, subject, backup.take());
+        assertThat(sendChunk(operator, subject, new byte[0])).contains("\"messages\":1");
+    }
+
+    private static String beginRestore(JetStreamWire wire, String stream) {
+        return wire.apiJson("STREAM.RESTORE." + stream, "{'config':{'storage':'memory'}}")
+                .path("deliver_subject")
+                .asString();
+    }
+
+    private static String sendChunk(RawClient sender, String subject, byte[] chunk) {
+        sender.send("PUB " + subject + " r " + chunk.length + "\r\n")
+                .send(chunk)
+                .send("\r\n")
+                .readLine();
+        return sender.readLine();
+    }
+
+    /** Another client of the same account uses the same service meanwhile. */
+    private void askSilentService() {
+        serve(tenants("imports: [{service: {account: HEALTHY, subject: 'ask.*'}}]", "")
+                .replace("HEALTHY {", "HEALTHY { exports: [{service: 'ask.*'}],"));
+        drain(client().send("SUB ask.silent 1\r\n").expectSilenceUntilPong());
+        RawClient service = client().send("SUB ask.echo 1\r\n").expectSilenceUntilPong();
+        leaveLittleHeap(false);
+        tenant("PUB ask.silent r 0\r\n\r\n".repeat(50_000));
+        Await.until("a refusal", () -> refusals().total(HEAP_LIMIT) > 0);
+
+        RawClient requester = client(USER).send("SUB answer 1\r\nPUB ask.echo answer 0\r\n\r\n");
+        service.send("PUB " + service.readLine().split(" ", -1)[3] + " 2\r\nok\r\n");
+        requester.expect("MSG answer 1 2\r\nok\r\n");
+    }
+
+    /** A share of the test stands for whatever else fills the heap, and leaves 2 MiB to streams or to connections. */
+    private void leaveLittleHeap(boolean isForStreams) {
         HeapBudget budget = server.broker().view().accounts().heap();
         HeapBudget.Share rest = budget.newShare();
-        HeapBudget.Share probe = steps[0].startsWith("PUB $JS") ? budget.newShare() : budget.newConnectionShare(null);
+        HeapBudget.Share probe = isForStreams ? budget.newShare() : budget.newConnectionShare(null);
         for (long step = budget.max(); step > 1024; step /= 2) {
             rest.add(step);
             rest.add(probe.admits(512 << 10) ? 0 : -step);
         }
+    }
+
+    private void exhaustHeap(String... steps) {
+        serve(tenants("", ""));
+        leaveLittleHeap(steps[0].startsWith("PUB $JS"));
         RawClient greedy = keep(RawClient.connect(server.port(), USER)).send("SUB r 1\r\n");
         for (String step : List.of(steps).subList(0, steps.length - 1)) {
             greedy.send(step);
@@ -411,6 +559,17 @@ class BystanderTest extends RefusalFixture {
                 .send("SUB feed 1\r\nPING\r\n")
                 .readUntil("PONG");
         feed(client(), "feed", 150);
+    }
+
+    private void slowBrowser(Pace pace) {
+        serve(PATIENT + "max_pending: 5MB, websocket { listen: '127.0.0.1:-1', no_tls: true }");
+        FreezableLine line = keep(new FreezableLine(server.webSocketPort()));
+        WebSocketClient browser = keep(WebSocketClient.connect(line.port()))
+                .send("SUB feed 1\r\n")
+                .expectSilenceUntilPong();
+        threads.submit(browser::drainUntilClosed);
+        pace.slowDown.accept(line);
+        feed(client(), "feed", FEED_MESSAGES);
     }
 
     private void slowDevice(Pace pace) {

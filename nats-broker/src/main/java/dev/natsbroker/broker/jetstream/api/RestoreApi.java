@@ -60,7 +60,7 @@ final class RestoreApi {
                 context,
                 request,
                 restore,
-                memory.newShare(account.heap().budget()),
+                memory.newShare(request.served().name(), account.heap().budget()),
                 wanted.state,
                 admitted,
                 () -> admitArchived(request, admitted.config(), restore.consumers(), rights));

@@ -11,36 +11,53 @@ import dev.natsbroker.broker.runtime.HeapPlan;
  */
 final class RestoreMemory {
     private final long max;
+    private final SharedLimit ofAccounts;
     private long used;
     private final HeapAllowance allowance = new HeapAllowance(HeapPlan.RESTORES, () -> used);
 
     RestoreMemory(long max) {
         this.max = max;
+        this.ofAccounts = new SharedLimit(max);
     }
 
-    Share newShare(HeapBudget budget) {
+    Share newShare(String account, HeapBudget budget) {
         allowance.countIn(budget);
-        return new Share();
+        return new Share(account);
     }
 
     /** What one restore holds. */
     final class Share {
+        private final String account;
         private long held;
+
+        private Share(String account) {
+            this.account = account;
+        }
 
         /** Fails, and so ends the restore, unless {@code bytes} more are available. */
         void reserve(long bytes) {
-            if (bytes > max - used || !allowance.allows(used + bytes)) {
+            boolean fits = bytes <= max - used && allowance.allows(used + bytes);
+            if (!fits && !fitsReserve(bytes)) {
                 throw JetStreamError.STREAM_RESTORE.toException(
                         "the restores in progress need more than " + Math.min(max, allowance.room())
                                 + " bytes of memory: restore one stream at a time, or give the server a larger heap");
             }
             used += bytes;
             held += bytes;
+            ofAccounts.add(account, bytes);
+        }
+
+        /** A restore lasts as long as its sender goes on, so without the reserve one account could prevent the restores of all others. */
+        private boolean fitsReserve(long bytes) {
+            return bytes <= max
+                    && SharedLimit.isInReserve(
+                            Math.min(max, allowance.room()), used, ofAccounts.usedBy(account), bytes);
         }
 
         void release(long bytes) {
             used -= bytes;
             held -= bytes;
+            ofAccounts.add(account, -bytes);
         }
 
         void releaseAll() {

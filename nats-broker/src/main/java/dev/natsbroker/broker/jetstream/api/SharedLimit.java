@@ -27,7 +27,11 @@ final class SharedLimit {
     }
 
     boolean allows(String account, long more) {
-        return allows(max, total, ofAccounts.getOrDefault(account, 0L), more);
+        return allows(max, total, usedBy(account), more);
+    }
+
+    long usedBy(String account) {
+        return ofAccounts.getOrDefault(account, 0L);
     }
 
     /** @param more negative for what the account no longer uses */

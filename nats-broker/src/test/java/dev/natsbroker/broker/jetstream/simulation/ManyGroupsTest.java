@@ -12,6 +12,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three servers with a group for each of their lanes, as release 0.7.0 has made them on large nodes. */
 @Tag("full")
@@ -102,6 +104,31 @@ class ManyGroupsTest {
         publish(streams, 1, 8);
 
         assertThat(bytesSinceCheckpoints()).isLessThanOrEqualTo(ServerBudget.USUAL_GROUPS * CHECKPOINT_BYTES);
+    }
+
+    /** The row of {@code BystanderTest} that needs a cluster: all other groups fill their part of the budgets, and one server lags. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldServeAQuietGroupBesideBusyOnesAndASlowServer(boolean isTrickling) {
+        found(2 * ServerBudget.USUAL_GROUPS);
+        if (isTrickling) {
+            world.syncTimes.put("S3", Duration.ofSeconds(1));
+        } else {
+            world.cutOff.add("S3");
+        }
+        publish(streams, 1, 1);
+
+        for (int number = 2; number <= 6; number++) {
+            for (String busy : streams.subList(1, streams.size())) {
+                IntStream.range(0, 20).forEach(i -> client.ask(busy, List.of(), BODY, ack -> {}));
+            }
+            publish(List.of("s0"), number, number);
+        }
+
+        assertThat(client.insist("STREAM.INFO.s0", "", any -> true)
+                        .at("/state/messages")
+                        .asInt())
+                .isEqualTo(6);
     }
 
     @Test
