@@ -64,6 +64,11 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
+    <!-- For the properties logging.*. A server without Spring properties does not load it. -->
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+    </dependency>
     <!-- The client of the command `migrate`. -->
     <dependency>
       <groupId>io.nats</groupId>

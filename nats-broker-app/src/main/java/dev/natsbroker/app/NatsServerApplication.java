@@ -24,6 +24,9 @@ public final class NatsServerApplication {
         // Bouncy Castle would unpack native libraries into the temporary directory, which Ed25519 and bcrypt do not
         // use.
         System.getProperties().putIfAbsent("org.bouncycastle.native.cpu_variant", "java");
+        // Logback is on the class path too, but only for a server with Spring properties.
+        System.getProperties().putIfAbsent("slf4j.provider", "dev.natsbroker.app.logging.LibraryLogProvider");
+        System.getProperties().putIfAbsent("slf4j.internal.verbosity", "WARN");
     }
 
     private static int run(Console console, String[] args) throws InterruptedException {

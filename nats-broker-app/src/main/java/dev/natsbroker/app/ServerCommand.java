@@ -99,10 +99,11 @@ final class ServerCommand {
         SpringHost spring = new SpringHost(server);
         try {
             String[] forSpring = commandLine.passedOn().toArray(String[]::new);
-            if (forSpring.length > 0 || SpringSources.ofThisProcess().present()) {
+            SpringSources sources = SpringSources.ofThisProcess();
+            if (forSpring.length > 0 || sources.present()) {
                 spring.runWithBroker(forSpring);
             } else {
-                spring.runWhenAsked();
+                spring.runWhenAsked(sources.unused());
             }
             if (TrainingRun.isWanted()) {
                 TrainingRun.train(server.broker());

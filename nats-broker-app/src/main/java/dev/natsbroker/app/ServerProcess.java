@@ -19,12 +19,10 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
-import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.NatsLog;
 import dev.natsbroker.broker.text.GoFileError;
 import dev.natsbroker.broker.text.UrlSecrets;
 import dev.natsbroker.broker.transport.NamelessCertificates;
-import dev.natsbroker.broker.transport.UnixDatagram;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -32,6 +30,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,12 @@ final class ServerProcess {
     private final Console console;
     private final IntConsumer exit;
     private volatile BrokerOptions base = BrokerOptions.defaults();
-    private volatile @Nullable NatsLog openedLog;
+    /** Null for a server without Spring properties. */
+    private volatile @Nullable BaseOptions properties;
+
+    private final ReentrantLock reloading = new ReentrantLock();
+    private Set<ProcessSignal> ignored = Set.of();
+    private volatile @Nullable ProcessLog openedLog;
     private volatile @Nullable NatsBroker broker;
     private volatile @Nullable PortsFile portsFile;
     /** Completed when all listeners are open. The handler of an earlier signal waits for it. */
@@ -60,16 +66,16 @@ final class ServerProcess {
     }
 
     /**
-     * Reads the options and starts the broker; it accepts clients when this returns.
+     * Reads the options and opens the log.
      *
-     * @param newBase options that apply where neither flags nor file set a value, at startup and on each reload
+     * @param newBase options that apply where neither flags nor file set a value
+     * @return the options to {@link #start} with
      * @throws UnusableOptionsException if the options cannot be read
-     * @throws BrokerStartException if the broker cannot start
      */
-    void start(BrokerOptions newBase) {
+    BrokerOptions prepare(BrokerOptions newBase, Function<NatsLog.Settings, ProcessLog> logs) {
         base = newBase;
         // Must come first: without a handler, these signals terminate the process.
-        Set<ProcessSignal> ignored = Signals.handle(
+        ignored = Signals.handle(
                 signal -> {
                     ready.join();
                     handle(signal);
@@ -80,12 +86,24 @@ final class ServerProcess {
         LoadedConfig loaded = source.load(newBase);
         loaded.warnings().forEach(warning -> console.err().println(UrlSecrets.hide(warning)));
         BrokerOptions options = loaded.options();
-        NatsLog log = openLog(options.log());
+        ProcessLog log = logs.apply(ServerLogSettings.of(options.log()));
         openedLog = log;
         loaded.notes().forEach(log::warn);
         LibraryLog.directTo(log);
         // Before the server says that it is ready, because a script may stop it right then.
         stopIgnoring(Signals.handle(this::handle, ProcessSignal.INT, ProcessSignal.TERM));
+        return options;
+    }
+
+    /**
+     * Starts the broker; it accepts clients when this returns.
+     *
+     * @param newProperties what a reload reads besides the file; null for nothing
+     * @throws BrokerStartException if the broker cannot start
+     */
+    void start(BrokerOptions options, @Nullable BaseOptions newProperties) {
+        properties = newProperties;
+        ProcessLog log = log();
         Path pidFile = options.process().pidFile();
         if (pidFile != null && !writePidFile(pidFile)) {
             exit.accept(1);
@@ -107,14 +125,15 @@ final class ServerProcess {
         ready.complete(started);
         stopIgnoring(ignored);
         // The launcher ignores SIGHUP, which would otherwise terminate a starting JVM.
-        if (ignored.contains(ProcessSignal.HUP) && source.hasFile() && hasFileChanged()) {
+        if (ignored.contains(ProcessSignal.HUP)
+                && ((source.hasFile() && hasFileChanged()) || (newProperties != null && newProperties.hasChanged()))) {
             reload(broker());
         }
     }
 
     /** Handles signals that the process inherited as ignored. */
-    private void stopIgnoring(Set<ProcessSignal> ignored) {
-        for (ProcessSignal signal : ignored) {
+    private void stopIgnoring(Set<ProcessSignal> signals) {
+        for (ProcessSignal signal : signals) {
             if (IgnoredSignals.stopIgnoring(signal)) {
                 Signals.handle(this::handle, signal);
             }
@@ -170,17 +189,9 @@ final class ServerProcess {
         }
     }
 
-    private static NatsLog openLog(LogOptions options) {
-        try {
-            return NatsLog.open(ServerLogSettings.of(options), BrokerClock.system(), UnixDatagram::open);
-        } catch (IOException e) {
-            throw new UnusableOptionsException(String.valueOf(e.getMessage()), e);
-        }
-    }
-
     /** The log, which exists as soon as the options are known. */
-    NatsLog log() {
-        NatsLog opened = openedLog;
+    ProcessLog log() {
+        ProcessLog opened = openedLog;
         if (opened == null) {
             throw new IllegalStateException("The log has not been opened");
         }
@@ -256,23 +267,62 @@ final class ServerProcess {
 
     /** Returns null on success, or the reason why nothing was applied, which is also logged. */
     private @Nullable String reload(NatsBroker running) {
-        if (!source.hasFile()) {
+        BaseOptions reread = properties;
+        if (!source.hasFile() && reread == null) {
             return notReloaded("can only reload config when a file is provided using -c or --config");
         }
+        reloading.lock();
         try {
-            running.reloadFrom(() -> readForReload(running.options()));
-            log().reconfigure(ServerLogSettings.of(running.options().log()));
-            log().info("Reloaded server configuration ("
-                    + running.options().process().configDigest() + ")");
+            if (reread == null) {
+                apply(running, base);
+            } else {
+                reloadProperties(running, reread);
+            }
+            String digest = running.options().process().configDigest();
+            log().info("Reloaded server configuration" + (digest == null ? "" : " (" + digest + ")"));
             return null;
-        } catch (IllegalArgumentException | IOException e) {
+        } catch (IllegalArgumentException e) {
             return notReloaded(String.valueOf(e.getMessage()));
+        } finally {
+            reloading.unlock();
         }
     }
 
-    private BrokerOptions readForReload(BrokerOptions inForce) {
+    private void reloadProperties(NatsBroker running, BaseOptions reread) {
         try {
-            LoadedConfig loaded = source.load(base);
+            reread.reread(newBase -> apply(running, newBase));
+        } catch (UnusableOptionsException e) {
+            // Through the broker, which has a finding until a reload succeeds.
+            running.reloadFrom(() -> {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            });
+        }
+    }
+
+    private void apply(NatsBroker running, BrokerOptions newBase) {
+        running.reloadFrom(() -> readForReload(running.options(), newBase));
+        base = newBase;
+        try {
+            log().reconfigure(ServerLogSettings.of(running.options().log()));
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** Changes the broker once it has started, while no reload runs. */
+    void betweenReloads(Consumer<NatsBroker> change) {
+        NatsBroker running = ready.join();
+        reloading.lock();
+        try {
+            change.accept(running);
+        } finally {
+            reloading.unlock();
+        }
+    }
+
+    private BrokerOptions readForReload(BrokerOptions inForce, BrokerOptions newBase) {
+        try {
+            LoadedConfig loaded = source.load(newBase);
             if (loaded.empty()) {
                 throw new IllegalArgumentException(String.join("\n", loaded.warnings()));
             }

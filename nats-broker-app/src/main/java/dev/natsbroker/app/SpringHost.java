@@ -1,34 +1,23 @@
 package dev.natsbroker.app;
 
 import dev.natsbroker.app.web.SpringPages;
-import dev.natsbroker.broker.BrokerStartException;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.boot.support.EnvironmentPostProcessorApplicationListener;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.StandardEnvironment;
-import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.context.event.ContextClosedEvent;
 
-/**
- * Runs a Spring context next to the broker, for health, info and metrics on the monitoring port. The broker does not depend on it, and accepts
- * clients before it has started.
- */
+/** Runs a Spring context next to the broker, for health, info and metrics on the monitoring port. The broker does not depend on it. */
 final class SpringHost {
-    /** Default properties, which all of Spring's own sources override. */
-    private static final Map<String, Object> DEFAULTS = Map.of(
-            "management.endpoints.web.exposure.include", "health,info,prometheus",
-            "management.endpoint.health.show-components", "always",
-            "management.info.env.enabled", "true");
-
     /** The default base path of the actuator endpoints. */
     private static final String PAGES = "/actuator";
 
@@ -36,7 +25,6 @@ final class SpringHost {
     private static final String NO_FILES = "--spring.config.location=optional:classpath:/";
 
     private final ServerProcess server;
-    private @Nullable SpringPages pages;
 
     SpringHost(ServerProcess server) {
         this.server = server;
@@ -49,81 +37,95 @@ final class SpringHost {
      * @throws UnusableOptionsException if a property cannot be used
      */
     void runWithBroker(String[] arguments) {
-        run(arguments, environment -> {
-            server.start(SpringOptions.of(environment));
-            SpringPages attached = attach("/", () -> {});
-            if (attached != null) {
-                attached.startedElsewhere();
-            }
+        SpringLog.install();
+        SpringProperties properties = SpringProperties.read(arguments);
+        BrokerOptions options = server.prepare(
+                SpringOptions.of(properties.environment()), settings -> new SpringLog(properties, settings));
+        SpringLog log = (SpringLog) server.log();
+        ContextSettings settings = new ContextSettings(properties, options.monitor());
+        settings.requireMonitoringPort();
+        settings.warnings().forEach(log::warn);
+        SpringReload reload = new SpringReload(arguments, properties, server, log);
+        SpringPages pages = new SpringPages(log);
+        Runnable start = () -> {
+            server.start(options, reload);
+            attach("/", pages);
+        };
+        // Clients wait for the context only if a property can make it fail.
+        boolean mayFail = !properties.names(CommonProperties::isOfContext).isEmpty();
+        if (!mayFail) {
+            start.run();
+        }
+        ConfigurableApplicationContext context = run(settings, pages, beans -> {
+            log.registerIn(beans);
+            beans.registerSingleton("sslBundles", reload.bundles());
         });
+        if (mayFail) {
+            start.run();
+        }
+        open(context, pages);
     }
 
-    /** Starts the broker, and starts Spring on the first request for one of its endpoints. */
-    void runWhenAsked() {
-        server.start(BrokerOptions.defaults());
-        attach(PAGES, () -> run(new String[] {NO_FILES}, environment -> {}));
+    /**
+     * Starts the broker, and starts Spring on the first request for one of its endpoints.
+     *
+     * @param warnings about variables that look like Spring's, and have no effect
+     */
+    void runWhenAsked(List<String> warnings) {
+        BrokerOptions options = server.prepare(BrokerOptions.defaults(), ProcessLog::open);
+        warnings.forEach(server.log()::warn);
+        server.start(options, null);
+        if (server.broker().monitoring() != null) {
+            SpringPages pages = new SpringPages(server.log());
+            pages.startOnRequest(() -> {
+                SpringProperties none = SpringProperties.read(new String[] {NO_FILES});
+                open(run(new ContextSettings(none, options.monitor()), pages, beans -> {}), pages);
+            });
+            attach(PAGES, pages);
+        }
     }
 
-    private @Nullable SpringPages attach(String path, Runnable spring) {
+    private void attach(String path, SpringPages pages) {
         MonitoringServer monitoring = server.broker().monitoring();
         if (monitoring != null) {
-            pages = new SpringPages(spring, server.log());
             monitoring.attach(path, pages);
         }
-        return pages;
     }
 
-    private void run(String[] arguments, Consumer<ConfigurableEnvironment> prepared) {
-        // The broker owns the log, so Spring must not set up its own logging system.
-        System.setProperty("org.springframework.boot.logging.LoggingSystem", "none");
+    private ConfigurableApplicationContext run(
+            ContextSettings settings, SpringPages pages, Consumer<SingletonBeanRegistry> beans) {
         SpringApplication application = new SpringApplication(ServerConfiguration.class);
         application.setBannerMode(Banner.Mode.OFF);
         application.setLogStartupInfo(false);
         application.setRegisterShutdownHook(false);
         application.setLazyInitialization(true);
-        application.setDefaultProperties(DEFAULTS);
-        application.addListeners((ApplicationListener<ApplicationEnvironmentPreparedEvent>) event -> {
-            replaceVariables(event.getEnvironment());
-            prepared.accept(event.getEnvironment());
-            application.setWebApplicationType(pages == null ? WebApplicationType.NONE : WebApplicationType.REACTIVE);
-        });
-        application.addInitializers(this::register);
-        try {
-            application.run(arguments);
-            if (pages != null) {
-                pages.open();
-            }
-        } catch (BrokerStartException | UnusableOptionsException e) {
-            throw e;
-        } catch (RuntimeException e) {
-            throw new UnusableOptionsException("the application context cannot start: " + rootCause(e), e);
-        }
-    }
-
-    /** Gives Spring the variables without the {@link ServiceLinks}. */
-    private static void replaceVariables(ConfigurableEnvironment environment) {
-        Map<String, Object> variables = new LinkedHashMap<>();
-        System.getenv().forEach((name, value) -> {
-            if (!ServiceLinks.isServiceLink(name, value)) {
-                variables.put(name, value);
-            }
-        });
-        String source = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
-        environment.getPropertySources().replace(source, new SystemEnvironmentPropertySource(source, variables));
-    }
-
-    private static String rootCause(Throwable failure) {
-        Throwable root = failure;
-        for (Throwable cause = root.getCause(); cause != null; cause = root.getCause()) {
-            root = cause;
-        }
-        return root.toString();
-    }
-
-    private void register(ConfigurableApplicationContext context) {
-        context.getBeanFactory().registerSingleton("natsBroker", server.broker());
-        if (pages != null) {
+        application.setEnvironment(settings.environment());
+        // The properties have been read, and the log is open.
+        application.setListeners(application.getListeners().stream()
+                .filter(listener -> !(listener instanceof EnvironmentPostProcessorApplicationListener
+                        || listener instanceof LoggingApplicationListener))
+                .toList());
+        application.addInitializers(context -> {
+            context.getBeanFactory().registerSingleton("serverProcess", server);
             context.getBeanFactory().registerSingleton("springPages", pages);
+            beans.accept(context.getBeanFactory());
+        });
+        try {
+            return application.run();
+        } catch (RuntimeException e) {
+            throw new UnusableOptionsException("the application context cannot start: " + Failures.explain(e), e);
         }
+    }
+
+    /** Connects a started context to the started broker. */
+    private void open(ConfigurableApplicationContext context, SpringPages pages) {
+        if (server.broker().monitoring() != null) {
+            context.getBeanProvider(MeterRegistry.class)
+                    .ifAvailable(new BrokerMeters(server.broker().view())::bindTo);
+        }
+        // For the endpoint "shutdown".
+        context.addApplicationListener((ApplicationListener<ContextClosedEvent>)
+                closed -> server.broker().stop());
+        pages.open();
     }
 }

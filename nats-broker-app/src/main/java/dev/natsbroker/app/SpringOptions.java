@@ -28,6 +28,8 @@ final class SpringOptions {
                     cause == null ? String.valueOf(e.getMessage()) : e.getMessage() + ": " + cause.getMessage(), e);
         } catch (IllegalArgumentException e) {
             throw new UnusableOptionsException(String.valueOf(e.getMessage()), e);
+        } catch (RuntimeException e) { // of an SSL bundle, above all
+            throw new UnusableOptionsException("the properties cannot be used: " + Failures.explain(e), e);
         }
     }
 

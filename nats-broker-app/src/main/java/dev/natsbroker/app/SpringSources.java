@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
 final class SpringSources {
     private static final String[] PREFIXES = {"nats.broker.", "spring.", "management."};
     private static final String[] VARIABLE_PREFIXES = {"NATS_BROKER_", "SPRING_", "MANAGEMENT_"};
+    private static final String[] AMBIGUOUS_PREFIXES = {"logging.", "server.", "LOGGING_", "SERVER_"};
 
     private final Path folder;
     private final Collection<String> systemProperties;
@@ -44,8 +47,35 @@ final class SpringSources {
         }
         return variables.entrySet().stream().anyMatch(SpringSources::isForSpring)
                 || systemProperties.stream().anyMatch(name -> startsWithAny(name, PREFIXES))
+                || ambiguousNames().stream().anyMatch(CommonProperties::isOfLog)
                 || holdsApplicationFile(folder)
                 || Files.isDirectory(folder.resolve("config")) && holdsApplicationFile(folder.resolve("config"));
+    }
+
+    /** The warnings about properties that have no effect, and are no reason to start Spring. */
+    List<String> unused() {
+        List<String> warnings = new ArrayList<>();
+        for (String name : ambiguousNames()) {
+            CommonProperties.warningAbout(name, true).ifPresent(warnings::add);
+        }
+        return warnings;
+    }
+
+    /** The names that Spring Boot would read, but that other programs use too. */
+    private List<String> ambiguousNames() {
+        List<String> names = new ArrayList<>();
+        for (String name : systemProperties) {
+            if (startsWithAny(name, AMBIGUOUS_PREFIXES)) {
+                names.add(name);
+            }
+        }
+        for (Map.Entry<String, String> variable : variables.entrySet()) {
+            if (startsWithAny(variable.getKey(), AMBIGUOUS_PREFIXES)
+                    && !ServiceLinks.isServiceLink(variable.getKey(), variable.getValue())) {
+                names.add(variable.getKey());
+            }
+        }
+        return names;
     }
 
     private static boolean isForSpring(Map.Entry<String, String> variable) {

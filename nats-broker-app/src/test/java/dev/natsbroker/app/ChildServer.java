@@ -122,6 +122,13 @@ final class ChildServer implements AutoCloseable {
         return Integer.parseInt(listening.group(1));
     }
 
+    /** The port at the end of the line with this text, which may have been read already. */
+    int awaitPort(String text) throws InterruptedException {
+        List<String> known = seen.stream().filter(line -> line.contains(text)).toList();
+        String line = known.isEmpty() ? awaitLine(text) : known.get(0);
+        return Integer.parseInt(line.substring(line.lastIndexOf(':') + 1));
+    }
+
     /** Waits for the end and returns the exit status. */
     int awaitExit() throws InterruptedException {
         if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

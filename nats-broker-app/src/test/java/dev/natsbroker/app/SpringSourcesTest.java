@@ -65,6 +65,24 @@ class SpringSourcesTest {
                 .isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "LOGGING_LEVEL_ROOT, true, 0",
+        "LOGGING_FILE_NAME, true, 0",
+        "LOGGING_STRUCTURED_FORMAT_CONSOLE, true, 0",
+        "LOGGING_LEVEL, false, 0",
+        "LOGGING_ENABLED, false, 0",
+        "SERVER_NAME, false, 0",
+        "SERVER_PORT, false, 1",
+        "SERVER_SSL_BUNDLE, false, 1"
+    })
+    void shouldTellSpringsVariablesFromThoseOfOtherPrograms(String variable, boolean startsSpring, int warnings) {
+        SpringSources sources = new SpringSources(folder, List.of(), Map.of(variable, "1"));
+
+        assertThat(sources.present()).isEqualTo(startsSpring);
+        assertThat(sources.unused()).hasSize(warnings);
+    }
+
     @Test
     void shouldKeepThePropertiesOfAServerFromTheTrainingBesideIt() throws IOException {
         // given

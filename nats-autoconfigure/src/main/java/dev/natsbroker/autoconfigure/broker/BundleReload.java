@@ -27,7 +27,7 @@ final class BundleReload {
     private final String bundle;
     private final TlsKeyMaterial keys;
 
-    private BundleReload(OptionProperties properties, String bundle, SslBundle reloaded) {
+    BundleReload(OptionProperties properties, String bundle, SslBundle reloaded) {
         this.properties = properties;
         this.bundle = bundle;
         this.keys = TlsMapping.keyMaterial(reloaded);
@@ -92,7 +92,7 @@ final class BundleReload {
         return null;
     }
 
-    private BrokerOptions applyTo(BrokerOptions options) {
+    BrokerOptions applyTo(BrokerOptions options) {
         List<LeafRemoteOptions> remotes = options.leafNodes().remotes().stream()
                 .map(remote -> remote.withTls(renewed(tlsOf(properties, remote), remote.tls())))
                 .toList();

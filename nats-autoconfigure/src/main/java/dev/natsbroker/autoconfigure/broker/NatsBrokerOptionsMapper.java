@@ -62,13 +62,8 @@ public final class NatsBrokerOptionsMapper {
      * @throws dev.natsbroker.broker.config.conf.ConfigException if the configuration file cannot be read or has errors
      */
     public static BrokerOptions bind(Environment environment) {
-        BindHandler strict = new StrictBinding()
-                .apply(new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
-        BoundProperties bound = BoundProperties.bind(
-                ConfigurationPropertySources.get(environment),
-                new PropertySourcesPlaceholdersResolver(environment),
-                strict);
-        BrokerOptions options = new NatsBrokerOptionsMapper(name -> bundle(Binder.get(environment), name))
+        BoundProperties bound = propertiesOf(environment);
+        BrokerOptions options = new NatsBrokerOptionsMapper(name -> bundle(environment, name))
                 .map(
                         bound.values(),
                         bound::isSet,
@@ -78,9 +73,36 @@ public final class NatsBrokerOptionsMapper {
         return options;
     }
 
-    private static SslBundle bundle(Binder binder, String name) {
-        SslProperties.Bundles bundles =
-                binder.bind("spring.ssl.bundle", SslProperties.Bundles.class).orElseGet(SslProperties.Bundles::new);
+    /**
+     * Returns {@code options} with the keys of {@code renewed} wherever the properties of the environment name that bundle.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static BrokerOptions withBundle(
+            BrokerOptions options, Environment environment, String name, SslBundle renewed) {
+        return new BundleReload(propertiesOf(environment).values(), name, renewed).applyTo(options);
+    }
+
+    private static BoundProperties propertiesOf(Environment environment) {
+        BindHandler strict = new StrictBinding()
+                .apply(new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
+        return BoundProperties.bind(
+                ConfigurationPropertySources.get(environment),
+                new PropertySourcesPlaceholdersResolver(environment),
+                strict);
+    }
+
+    /**
+     * Reads the files of an SSL bundle.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static SslBundle bundle(Environment environment, String name) {
+        SslProperties.Bundles bundles = Binder.get(environment)
+                .bind("spring.ssl.bundle", SslProperties.Bundles.class)
+                .orElseGet(SslProperties.Bundles::new);
         if (bundles.getPem().containsKey(name)) {
             return PropertiesSslBundle.get(bundles.getPem().get(name));
         }

@@ -11,12 +11,8 @@ import org.slf4j.helpers.MessageFormatter;
 final class LibraryLogger extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1L;
 
-    /** Ratis warns of events that are normal in a cluster. The broker itself logs what an operator needs to know. */
-    private final boolean isForDebugging;
-
     LibraryLogger(String name) {
         this.name = name;
-        this.isForDebugging = name.startsWith("org.apache.ratis.");
     }
 
     @Override
@@ -60,16 +56,23 @@ final class LibraryLogger extends LegacyAbstractLogger {
         if (log == null) {
             return;
         }
-        StringBuilder line = new StringBuilder(shortName()).append(": ");
-        line.append(MessageFormatter.basicArrayFormat(pattern, arguments));
-        for (Throwable cause = throwable; cause != null; cause = cause.getCause()) {
-            line.append(": ").append(cause);
-        }
         ServerLog.Level own = level == Level.ERROR ? ServerLog.Level.ERROR : ServerLog.Level.WARN;
-        log.write(isForDebugging ? ServerLog.Level.DEBUG : own, line.toString());
+        log.write(
+                isForDebugging(name) ? ServerLog.Level.DEBUG : own,
+                line(name, MessageFormatter.basicArrayFormat(pattern, arguments), throwable));
     }
 
-    private String shortName() {
-        return name.substring(name.lastIndexOf('.') + 1);
+    /** Ratis warns of events that are normal in a cluster. The broker itself logs what an operator needs to know. */
+    static boolean isForDebugging(String logger) {
+        return logger.startsWith("org.apache.ratis.");
+    }
+
+    static String line(String logger, @Nullable String message, @Nullable Throwable failure) {
+        StringBuilder line = new StringBuilder(logger.substring(logger.lastIndexOf('.') + 1));
+        line.append(": ").append(message);
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            line.append(": ").append(cause);
+        }
+        return line.toString();
     }
 }

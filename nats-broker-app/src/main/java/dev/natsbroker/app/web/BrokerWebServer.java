@@ -1,6 +1,5 @@
 package dev.natsbroker.app.web;
 
-import dev.natsbroker.broker.monitoring.MonitoringServer;
 import org.springframework.boot.web.server.WebServer;
 import org.springframework.http.server.reactive.ReactorHttpHandlerAdapter;
 
@@ -9,12 +8,12 @@ import org.springframework.http.server.reactive.ReactorHttpHandlerAdapter;
  * broker owns the port and outlives Spring.
  */
 final class BrokerWebServer implements WebServer {
-    private final MonitoringServer monitoring;
+    private final int port;
     private final SpringPages pages;
     private final ReactorHttpHandlerAdapter handler;
 
-    BrokerWebServer(MonitoringServer monitoring, SpringPages pages, ReactorHttpHandlerAdapter handler) {
-        this.monitoring = monitoring;
+    BrokerWebServer(int port, SpringPages pages, ReactorHttpHandlerAdapter handler) {
+        this.port = port;
         this.pages = pages;
         this.handler = handler;
     }
@@ -31,6 +30,6 @@ final class BrokerWebServer implements WebServer {
 
     @Override
     public int getPort() {
-        return monitoring.address().getPort();
+        return port;
     }
 }

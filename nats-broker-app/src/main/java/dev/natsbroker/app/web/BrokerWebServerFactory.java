@@ -1,6 +1,5 @@
 package dev.natsbroker.app.web;
 
-import dev.natsbroker.broker.monitoring.MonitoringServer;
 import org.springframework.boot.web.server.WebServer;
 import org.springframework.boot.web.server.reactive.ReactiveWebServerFactory;
 import org.springframework.http.server.reactive.HttpHandler;
@@ -8,20 +7,20 @@ import org.springframework.http.server.reactive.ReactorHttpHandlerAdapter;
 
 /** Serves Spring's endpoints on the broker's monitoring port. */
 public final class BrokerWebServerFactory implements ReactiveWebServerFactory {
-    private final MonitoringServer monitoring;
+    private final int port;
     private final SpringPages pages;
 
     /**
-     * @param monitoring the running monitoring server of the broker
+     * @param port the monitoring port, which may not be open yet; 0 for a random one
      * @param pages the handler that is attached to it
      */
-    public BrokerWebServerFactory(MonitoringServer monitoring, SpringPages pages) {
-        this.monitoring = monitoring;
+    public BrokerWebServerFactory(int port, SpringPages pages) {
+        this.port = port;
         this.pages = pages;
     }
 
     @Override
     public WebServer getWebServer(HttpHandler httpHandler) {
-        return new BrokerWebServer(monitoring, pages, new ReactorHttpHandlerAdapter(httpHandler));
+        return new BrokerWebServer(port, pages, new ReactorHttpHandlerAdapter(httpHandler));
     }
 }

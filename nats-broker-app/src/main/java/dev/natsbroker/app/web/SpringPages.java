@@ -2,8 +2,9 @@ package dev.natsbroker.app.web;
 
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
@@ -15,22 +16,20 @@ import reactor.netty.http.server.HttpServerResponse;
 public final class SpringPages implements BiFunction<HttpServerRequest, HttpServerResponse, Mono<Void>> {
     private static final int UNAVAILABLE = 503;
 
-    private final Runnable spring;
     private final ServerLog log;
-    private final AtomicBoolean started = new AtomicBoolean();
+    private final AtomicReference<@Nullable Runnable> unstarted = new AtomicReference<>();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile BiFunction<HttpServerRequest, HttpServerResponse, Mono<Void>> handler =
             (request, response) -> response.sendNotFound();
 
-    /** @param spring starts Spring; called at most once, on its own thread */
-    public SpringPages(Runnable spring, ServerLog log) {
-        this.spring = spring;
+    /** @param log learns why the pages are not available */
+    public SpringPages(ServerLog log) {
         this.log = log;
     }
 
-    /** Must be called by code that starts Spring without waiting for a request. */
-    public void startedElsewhere() {
-        started.set(true);
+    /** @param spring starts Spring; called at most once, on its own thread */
+    public void startOnRequest(Runnable spring) {
+        unstarted.set(spring);
     }
 
     /** Sets Spring's handler, which receives requests after {@link #open}. */
@@ -45,8 +44,9 @@ public final class SpringPages implements BiFunction<HttpServerRequest, HttpServ
 
     @Override
     public Mono<Void> apply(HttpServerRequest request, HttpServerResponse response) {
-        if (started.compareAndSet(false, true)) {
-            Thread starter = new Thread(this::start, "spring-start");
+        Runnable spring = unstarted.getAndSet(null);
+        if (spring != null) {
+            Thread starter = new Thread(() -> start(spring), "spring-start");
             starter.setDaemon(true);
             starter.start();
         }
@@ -55,7 +55,7 @@ public final class SpringPages implements BiFunction<HttpServerRequest, HttpServ
                 .onErrorResume(SpringFailedException.class, failure -> unavailable(response));
     }
 
-    private void start() {
+    private void start(Runnable spring) {
         try {
             spring.run();
         } catch (RuntimeException e) {
