@@ -48,7 +48,9 @@ public final class PublishInstructions {
      * @since 0.5.0
      */
     public static boolean staysBehind(String header) {
-        return contains(header) || isIn(OF_ORIGIN, header);
+        // Asked for each header of each message, and most are neither the server's nor a bucket's.
+        char first = header.isEmpty() ? ' ' : Character.toUpperCase(header.charAt(0));
+        return (first == 'N' || first == 'K') && (contains(header) || isIn(OF_ORIGIN, header));
     }
 
     private static boolean isIn(List<String> names, String header) {

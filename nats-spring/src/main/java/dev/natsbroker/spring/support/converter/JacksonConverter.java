@@ -1,5 +1,8 @@
 package dev.natsbroker.spring.support.converter;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.ObjectReader;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
@@ -16,6 +19,9 @@ import tools.jackson.databind.json.JsonMapper;
 public final class JacksonConverter implements PayloadConverter {
     private final JsonMapper mapper;
     private final boolean knowsKotlin;
+
+    /** A reader has found its deserializer once, which the mapper would look up for each payload. */
+    private final Map<Type, ObjectReader> readers = new ConcurrentHashMap<>();
 
     /** Creates a converter that reads and writes with {@code mapper}. */
     public JacksonConverter(JsonMapper mapper) {
@@ -90,10 +96,15 @@ public final class JacksonConverter implements PayloadConverter {
                 : valueClass.boxPayload(read(payload, valueClass.underlyingType()));
     }
 
+    private ObjectReader readerOf(Type type) {
+        ObjectReader known = readers.get(type);
+        return known != null ? known : readers.computeIfAbsent(type, each -> mapper.readerFor(mapper.constructType(each)));
+    }
+
     private Object readJson(byte[] payload, Type type) {
         Object value;
         try {
-            value = mapper.readValue(payload, mapper.constructType(type));
+            value = readerOf(type).readValue(payload);
         } catch (JacksonException e) {
             throw new PayloadConversionException(
                     "Payload of " + payload.length + " bytes cannot be read as JSON of type " + type.getTypeName()
