@@ -1,14 +1,14 @@
 package dev.natsbroker.spring.support.converter;
 
+import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import tools.jackson.databind.ObjectReader;
-import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -98,7 +98,9 @@ public final class JacksonConverter implements PayloadConverter {
 
     private ObjectReader readerOf(Type type) {
         ObjectReader known = readers.get(type);
-        return known != null ? known : readers.computeIfAbsent(type, each -> mapper.readerFor(mapper.constructType(each)));
+        return known != null
+                ? known
+                : readers.computeIfAbsent(type, each -> mapper.readerFor(mapper.constructType(each)));
     }
 
     private Object readJson(byte[] payload, Type type) {

@@ -47,7 +47,9 @@ public final class MediaTypes {
 
     /** Includes text: an application may send ready-made JSON as a {@code String}. */
     static boolean mayBeJson(String contentType) {
-        return contentType.equals(JSON) || isJson(contentType) || withoutParameters(contentType).equalsIgnoreCase(TextConverter.TEXT);
+        return contentType.equals(JSON)
+                || isJson(contentType)
+                || withoutParameters(contentType).equalsIgnoreCase(TextConverter.TEXT);
     }
 
     /** Whether a content type is one that senders give to Protobuf, such as {@code x-protobuf}, {@code vnd.google.protobuf} or {@code proto}. */
