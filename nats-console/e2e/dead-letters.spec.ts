@@ -28,7 +28,9 @@ test('redrives some dead letters, cancels, and redrives the rest', async ({ page
   await act(page, 'Redrive all');
   await expect(page.getByText(`consumer worker of stream ${stream} is full`)).toBeVisible();
   await button(page, 'Cancel the redrive').click();
-  await expect(page.getByText('cancelled: 1 redriven, 0 skipped, 3 remaining')).toBeVisible();
+  await expect(
+    page.getByText('cancelled: 0 redriven, 1 already with their consumers, 0 skipped, 3 remaining'),
+  ).toBeVisible();
 
   const worker = await jsm.jetstream().consumers.get(stream, 'worker');
   async function handleTwo() {
@@ -51,4 +53,37 @@ test('a reader finds dead letters with their cause and origin', async ({ page, s
   await link(page, 'Message 1').click();
   await link(page, `#1 on ${stream}.odd.1`).click();
   await expect(page.getByRole('dialog').locator('pre')).toHaveText(['a']);
+});
+
+test('redrives no dead letter that the filter hides', async ({ page, signIn, stream, jsm }) => {
+  await jsm.streams.update(`${stream}_DEAD`, { subjects: [`${stream}_DEAD`, `${stream}_OTHER`] });
+  await jsm.jetstream().publish(`${stream}_OTHER`);
+  await signIn('app', `/dead-letters/${stream}_DEAD`);
+  await page.getByLabel('Select 1').check();
+  await page.getByRole('searchbox').fill(`${stream}_OTHER`);
+  await expect(sequences(page)).toHaveText(['#5']);
+
+  await page.getByLabel('Select 5').check();
+  await page.getByRole('button', { name: /selected$/ }).click();
+
+  await expect(page.getByText('is done: 0 redriven, 1 skipped')).toBeVisible();
+});
+
+test('does not count a dead letter as redriven twice', async ({ page, signIn, stream, jsm }) => {
+  await jsm.consumers.update(stream, 'worker', { max_ack_pending: 10 });
+  await signIn('app', `/dead-letters/${stream}_DEAD`);
+  await act(page, 'Redrive all');
+  await expect(page.getByText('is done: 4 redriven')).toBeVisible();
+
+  await act(page, 'Redrive all');
+
+  await expect(page.getByText('is done: 0 redriven, 4 already with their consumers')).toBeVisible();
+});
+
+test('warns before deleting a stream that receives dead letters', async ({ page, signIn, stream }) => {
+  await signIn('app', `/streams/${stream}_DEAD`);
+
+  await button(page, 'Delete').click();
+
+  await expect(page.getByRole('dialog')).toContainText('This stream receives dead letters');
 });

@@ -1,10 +1,7 @@
-import type { ConsumerInfo, StreamInfo } from '@nats-io/jetstream';
+import type { StreamInfo } from '@nats-io/jetstream';
 import { MailWarning } from 'lucide-react';
-import { useMemo } from 'react';
 import { Link } from 'react-router';
-import { explain, type Session, useLive } from '../nats';
-import { apiSubject, listAll, streamInfo } from '../streams/api';
-import { forEachLimited } from '../streams/concurrency';
+import { streamInfo } from '../streams/api';
 import { type InfoRow, useInfoPage } from '../streams/info-page';
 import {
   Ago,
@@ -22,7 +19,7 @@ import {
   Table,
   useUrlState,
 } from '../ui';
-import { DEAD_LETTER_KEY, deadLetterStreams } from './discovery';
+import { useDiscovery } from './useDiscovery';
 
 const COLUMNS: Column<InfoRow<StreamInfo>>[] = [
   { title: 'Stream', cell: ({ name }) => <Link to={path`/dead-letters/${name}`}>{name}</Link> },
@@ -72,37 +69,4 @@ export function DeadLetterStreamsPage() {
       </Loaded>
     </Page>
   );
-}
-
-/** Reads every configuration, so only once for each visit. What the streams name is shown before the consumers are read. */
-function useDiscovery() {
-  const streams = useLive(
-    ['dead letter discovery'],
-    (session) => listAll<StreamInfo>(session, apiSubject('STREAM.LIST')),
-    { refreshMillis: false },
-  );
-  const consumers = useLive(
-    ['dead letter discovery', streams.dataUpdatedAt],
-    (session, signal) => loadConsumers(session, streams.data ?? [], signal),
-    { refreshMillis: false, enabled: streams.isSuccess && !streams.isFetching, keepPrevious: true },
-  );
-  const names = useMemo(
-    () => deadLetterStreams(streams.data ?? [], consumers.data?.infos ?? []).map(({ config }) => config.name),
-    [streams.data, consumers.data],
-  );
-  return { streams, consumers, names };
-}
-
-async function loadConsumers(session: Session, streams: StreamInfo[], signal: AbortSignal) {
-  const found = { infos: [] as ConsumerInfo[], failure: '' };
-  const withConsumers = streams.filter(({ state }) => state.consumer_count > 0);
-  await forEachLimited(withConsumers, signal, async ({ config }) => {
-    try {
-      const infos = await listAll<ConsumerInfo>(session, apiSubject('CONSUMER.LIST', config.name));
-      found.infos.push(...infos.filter((info) => info.config.metadata?.[DEAD_LETTER_KEY]));
-    } catch (error) {
-      found.failure = `The consumers of ${config.name} could not be read: ${explain(error)}`;
-    }
-  });
-  return found;
 }

@@ -31,12 +31,14 @@ import { useRedrive } from './useRedrive';
 
 export function DeadLettersPage({ stream }: { stream: string }) {
   const [{ subject, order }, setUrl] = useBrowseState();
-  const [selected, setSelected] = useState<number[]>([]);
+  const [checked, setSelected] = useState<number[]>([]);
   const info = useStreamInfo(stream).data;
   const redrive = useRedrive(stream);
   // New dead letters must not move the rows while someone selects among them.
   const query = useMessagePage(stream, [redrive.status, redrive.unacknowledged, info?.state.messages === 0]);
   const visible = query.data?.rows.map(({ seq }) => seq) ?? [];
+  // A row that another filter or page hides is not selected.
+  const selected = checked.filter((seq) => visible.includes(seq));
   const needs = brokerSubject('REDRIVE.START', stream);
   const isRunning = redrive.status?.state === 'running';
 

@@ -19,12 +19,13 @@ export function RedriveProgress({
   status: RedriveStatus;
   onCancel: () => void;
 }) {
-  const { state, redriven, skipped, remaining, unacknowledged, reason } = status;
+  const { state, redriven, repeated = 0, skipped, remaining, unacknowledged, reason } = status;
   return (
     <Notice tone={state === 'done' && skipped > 0 ? 'warn' : STATES[state].tone}>
       <p aria-live="polite">
-        <strong>{STATES[state].title}:</strong> {formatCount(redriven)} redriven, {formatCount(skipped)} skipped,{' '}
-        {formatCount(remaining)} remaining. {reason && `${explain(reason)}.`}
+        <strong>{STATES[state].title}:</strong> {formatCount(redriven - repeated)} redriven,{' '}
+        {repeated > 0 && `${formatCount(repeated)} already with their consumers, `}
+        {formatCount(skipped)} skipped, {formatCount(remaining)} remaining. {reason && `${explain(reason)}.`}
       </p>
       {!!unacknowledged && <p>Listed until their messages are acknowledged: {formatCount(unacknowledged)}.</p>}
       {state === 'running' && (

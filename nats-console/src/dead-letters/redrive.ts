@@ -3,6 +3,8 @@ const POLL_MILLIS = 100;
 export interface RedriveStatus {
   state: 'running' | 'done' | 'cancelled' | 'failed';
   redriven: number;
+  /** Those of `redriven` that their consumers had from an earlier redrive. */
+  repeated?: number;
   skipped: number;
   remaining: number;
   /** Redriven dead letters, also of earlier redrives, that stay until their messages are acknowledged. */
@@ -49,6 +51,7 @@ function sum(total: RedriveStatus, range: RedriveStatus): RedriveStatus {
   return {
     state: range.state,
     redriven: total.redriven + range.redriven,
+    repeated: (total.repeated ?? 0) + (range.repeated ?? 0),
     skipped: total.skipped + range.skipped,
     remaining: total.remaining - range.redriven - range.skipped,
     reason: range.reason ?? total.reason,

@@ -1,6 +1,7 @@
 import type { StreamInfo } from '@nats-io/jetstream';
 import { Eraser, Send, Trash2 } from 'lucide-react';
 import { useNavigate } from 'react-router';
+import { DeadLetterNotice } from '../dead-letters/DeadLetterNotice';
 import { checkSubject, matches, publish, requestJson, useSession } from '../nats';
 import { PartitionNotice } from '../partitions/PartitionNotice';
 import { type Action, ActionButton, draftOf, Field, MessageFields, plural, textOf } from '../ui';
@@ -99,6 +100,7 @@ export function DeleteStreamButton({ stream }: { stream: string }) {
       onDone={() => navigate('/streams')}
     >
       <p>This removes the stream with all its messages and consumers for good.</p>
+      <DeadLetterNotice stream={stream} />
       <PartitionNotice
         stream={stream}
         warning="Without it, messages with its keys cannot be stored, and applications that declare the stream do not start."

@@ -79,6 +79,11 @@ final class LetterRemoval {
         return watched.size();
     }
 
+    /** Whether the consumer has taken the message of this dead letter, and is not known to have settled or lost it. */
+    boolean isWaiting(StoredLetter letter) {
+        return watched.containsKey(letter.sequence());
+    }
+
     /** Adds dead letters whose consumers have taken the message. */
     void watch(List<StoredLetter> letters) {
         if (!letters.isEmpty()) {

@@ -80,6 +80,7 @@ final class Redrive extends Operation<Redrive.State> {
     private StoredLetter.Page page = StoredLetter.Page.NONE;
     private long next;
     private long redriven;
+    private long repeated;
     private long skipped;
     private long remaining;
     private String lastSkip;
@@ -103,6 +104,7 @@ final class Redrive extends Operation<Redrive.State> {
         this.ahead = new TreeSet<>(progress.ahead());
         this.next = progress.next();
         this.redriven = progress.redriven();
+        this.repeated = progress.repeated();
         this.skipped = progress.skipped();
         this.remaining = progress.remaining();
         this.lastSkip = progress.lastSkip();
@@ -119,7 +121,8 @@ final class Redrive extends Operation<Redrive.State> {
         long count = selection.from() > selection.to()
                 ? 0
                 : store.query(() -> store.countMatching(filter, selection.from())) - beyond;
-        return new RedriveNote.Progress(State.PACING.shown(), selection, selection.from(), List.of(), 0, 0, count, "");
+        return new RedriveNote.Progress(
+                State.PACING.shown(), selection, selection.from(), List.of(), 0, 0, 0, count, "");
     }
 
     /** Starts or continues, unless it has ended. */
@@ -153,7 +156,8 @@ final class Redrive extends Operation<Redrive.State> {
 
     RedriveStatus report() {
         String reason = obstacle.isEmpty() ? lastSkip : "waiting: " + obstacle;
-        return new RedriveStatus(state().shown(), redriven, skipped, remaining, removal.waitingCount(), reason);
+        return new RedriveStatus(
+                state().shown(), redriven, repeated, skipped, remaining, removal.waitingCount(), reason);
     }
 
     private void offerPage() {
@@ -231,6 +235,7 @@ final class Redrive extends Operation<Redrive.State> {
         }
         ahead.headSet(next).clear();
         redriven += taken.size();
+        repeated += taken.stream().filter(removal::isWaiting).count();
         removal.watch(taken);
     }
 
@@ -264,7 +269,15 @@ final class Redrive extends Operation<Redrive.State> {
 
     private void save() {
         note.progress(new RedriveNote.Progress(
-                state().shown(), selection, next, List.copyOf(ahead), redriven, skipped, remaining, lastSkip));
+                state().shown(),
+                selection,
+                next,
+                List.copyOf(ahead),
+                redriven,
+                repeated,
+                skipped,
+                remaining,
+                lastSkip));
     }
 
     private void log(String text) {

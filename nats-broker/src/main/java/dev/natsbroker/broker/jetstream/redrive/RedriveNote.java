@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.redrive;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.store.MetadataStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
+import dev.natsbroker.broker.json.OmitEmpty;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,6 +21,7 @@ final class RedriveNote {
      * @param next no dead letter before this sequence is offered again
      * @param ahead nor are these later ones, whose consumers did not have to wait
      * @param redriven as in its status
+     * @param repeated as in its status
      * @param skipped as in its status
      * @param remaining as in its status
      * @param lastSkip why it has last skipped a dead letter; empty if it has not
@@ -30,6 +32,7 @@ final class RedriveNote {
             long next,
             List<Long> ahead,
             long redriven,
+            @OmitEmpty long repeated,
             long skipped,
             long remaining,
             String lastSkip) {}
