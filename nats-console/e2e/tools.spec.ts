@@ -118,3 +118,51 @@ for (const user of ['app', 'watcher'] as const) {
     ]);
   });
 }
+
+test('shows the status of a response that has nothing else', async ({ page, signIn, connectAs }) => {
+  const subject = unique('absent');
+  const nats = await connectAs('app');
+  nats.subscribe(subject, {
+    callback: (_error, message) => void message.respond('', { headers: headers(404, 'No Order') }),
+  });
+  await nats.flush();
+  await signIn('app', `/publish?mode=request&subject=${subject}`);
+
+  await page.getByRole('button', { name: 'Send' }).click();
+
+  await expect(page.getByRole('region', { name: 'Result' })).toContainText('Status: 404 No Order');
+});
+
+test('its search for services is no refusal', async ({ page, signIn, connectAs }) => {
+  const system = await connectAs('admin');
+  await signIn('empty', '/services');
+
+  await expect(page.getByText('No service responds')).toBeVisible();
+
+  const refusals = await system.request(`$SYS.REQ.SERVER.${system.info?.server_id}.REFUSALZ`, '', { timeout: 30_000 });
+  expect(refusals.json()).toHaveProperty('data.causes');
+  expect(refusals.string()).not.toContain('$SRV.STATS');
+});
+
+test('leaves no subscription after a tool has ended, failed or been left', async ({ page, signIn, visit }) => {
+  const open = new Map<string, string>();
+  page.on('websocket', (socket) =>
+    socket.on('framesent', ({ payload }) => {
+      for (const [, verb, first = '', sid = ''] of String(payload).matchAll(/^(SUB|UNSUB) (\S+) ?(\d*)/gm)) {
+        if (verb === 'SUB') open.set(sid, first);
+        else open.delete(first);
+      }
+    }),
+  );
+  await signIn('watcher', '/subscribe?subject=news');
+  await page.getByRole('button', { name: 'Subscribe' }).click();
+  await expect.poll(() => [...open.values()]).toContain('news');
+  await visit('/trace?subject=denied');
+  await page.getByRole('button', { name: 'Trace' }).click();
+  await expect(page.getByRole('alert')).toContainText('Your user may not publish');
+  await visit('/services');
+  await visit('/publish');
+
+  // Only the client's inbox for all responses stays.
+  await expect.poll(() => [...open.values()].filter((subject) => !subject.endsWith('.*'))).toEqual([]);
+});

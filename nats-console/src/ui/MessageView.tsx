@@ -5,10 +5,13 @@ import { type PayloadScope, PayloadView } from './formats/PayloadView';
 import { Facts } from './layout';
 import { SHOWN_BYTES_MAX } from './payload';
 
-/** The header lines of a message. The client parses them on access, and throws for some that servers pass on. */
+/** The status and the header lines of a message. The client parses them on access, and throws for some that servers pass on. */
 export function headerLines(headers: () => MsgHdrs | undefined): string {
   try {
-    return [...(headers() ?? [])].flatMap(([name, values]) => values.map((value) => `${name}: ${value}`)).join('\n');
+    const all = headers();
+    const status = all?.code ? [`Status: ${all.code} ${all.description}`.trim()] : [];
+    const lines = [...(all ?? [])].flatMap(([name, values]) => values.map((value) => `${name}: ${value}`));
+    return [...status, ...lines].join('\n');
   } catch {
     return '(malformed headers)';
   }

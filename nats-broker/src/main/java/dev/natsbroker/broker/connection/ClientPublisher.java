@@ -238,9 +238,12 @@ final class ClientPublisher {
         Subscription inbox = Router.plainSubscription(
                 sink, request.buffer(), request.replyOffset(), request.replyLength(), matchCache);
         if (inbox != null) {
-            connection.refused(
-                    Level.DEBUG,
-                    RefusalCause.NO_RESPONDERS.of("No responders on " + Subjects.quote(request.subjectText())));
+            String subject = request.subjectText();
+            // The console keeps asking whether there are services, and none is a valid answer.
+            if (!(connection.isAtConsole() && subject.startsWith("$SRV."))) {
+                connection.refused(
+                        Level.DEBUG, RefusalCause.NO_RESPONDERS.of("No responders on " + Subjects.quote(subject)));
+            }
             ClientMessages.appendNoResponders(connection.link().staged(), request, inbox.sid());
         }
     }
