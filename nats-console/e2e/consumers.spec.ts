@@ -87,3 +87,100 @@ test('lists the consumers of all streams by lag, finds their clients, and resets
   await expect(page.getByText('late continues at message 1')).toBeVisible();
   expect((await jsm.consumers.info(stream, 'late')).num_pending).toBe(3);
 });
+
+test('a reset delivers the messages that have used up max_deliver', async ({ page, signIn, stream, jsm, fill }) => {
+  await fill([], { retention: 'interest' });
+  await jsm.consumers.add(stream, { durable_name: 'worker', ack_policy: 'explicit', max_deliver: 1, ack_wait: 1e8 });
+  const worker = await jsm.jetstream().consumers.get(stream, 'worker');
+  for (let i = 0; i < 3; i++) await jsm.jetstream().publish(`${stream}.job`);
+  await worker.next();
+  await worker.next();
+  await (await worker.next())?.ackAck();
+  await worker.next({ expires: 1000 });
+  await expect.poll(async () => (await worker.info()).num_ack_pending).toBe(0);
+  await signIn('app', `/streams/${stream}/consumers/worker`);
+
+  await act(page, 'Reset', {}, 'worker');
+
+  await expect(page.getByText('worker continues at message 1.')).toBeVisible();
+  expect([(await worker.next())?.seq, (await worker.next())?.seq]).toEqual([1, 2]);
+});
+
+test('a reset that cannot reach such messages skips them only if told to', async ({
+  page,
+  signIn,
+  stream,
+  jsm,
+  fill,
+}) => {
+  await fill([]);
+  await jsm.consumers.add(stream, {
+    durable_name: 'worker',
+    ack_policy: 'explicit',
+    deliver_policy: 'new',
+    max_deliver: 1,
+    ack_wait: 1e8,
+  });
+  const worker = await jsm.jetstream().consumers.get(stream, 'worker');
+  await jsm.jetstream().publish(`${stream}.job`);
+  await worker.next();
+  await worker.next({ expires: 1000 });
+  await expect.poll(async () => (await worker.info()).num_ack_pending).toBe(0);
+  await signIn('app', `/streams/${stream}/consumers/worker`);
+
+  await act(page, 'Reset', {}, 'worker');
+  await expect(page.getByRole('dialog').getByRole('alert')).toContainText('Message 1 has no deliveries left');
+  await page.getByLabel('skip the messages').check();
+  await page.locator('dialog [type=submit]').click();
+
+  await expect(page.getByText('worker continues at message 2.')).toBeVisible();
+});
+
+test('refuses a reset beyond the end of the stream', async ({ page, signIn, stream, jsm, fill }) => {
+  await fill(['a', 'b']);
+  await jsm.consumers.add(stream, { durable_name: 'worker', ack_policy: 'explicit' });
+  await signIn('app', `/streams/${stream}/consumers/worker`);
+
+  await act(page, 'Reset', { 'Continue at sequence': '1000' }, 'worker');
+
+  await expect(page.getByRole('dialog').getByRole('alert')).toContainText('Enter at most 3');
+  expect((await jsm.consumers.info(stream, 'worker')).num_pending).toBe(2);
+});
+
+test('says that a backoff overrules the ack wait', async ({ page, signIn, stream, jsm, fill }) => {
+  await fill([]);
+  await jsm.consumers.add(stream, { durable_name: 'worker', ack_policy: 'explicit', backoff: [1e9, 5e9] });
+  await signIn('app', `/streams/${stream}/consumers/worker?tab=config`);
+
+  await fillIn(page, { 'Ack wait': '2m' });
+  await act(page, 'Review changes');
+
+  await expect(page.getByRole('dialog').getByRole('alert')).toContainText(/Nothing was changed.*ack_wait is 1s/);
+});
+
+test('does not claim to have created a consumer that exists', async ({ page, signIn, stream, jsm, fill }) => {
+  await fill([]);
+  await jsm.consumers.add(stream, { durable_name: 'worker', ack_policy: 'explicit' });
+  await signIn('app', `/streams/${stream}?tab=consumers`);
+
+  await button(page, 'New consumer').click();
+  await fillIn(page, { Name: 'worker' });
+  await button(page, 'Create').click();
+
+  await expect(page.getByRole('alert')).toContainText('worker exists already');
+});
+
+test('names the ack limit that a client has reached', async ({ page, signIn, stream, jsm, fill }) => {
+  await fill(['a', 'b']);
+  await jsm.consumers.add(stream, {
+    durable_name: 'worker',
+    ack_policy: 'explicit',
+    max_ack_pending: 1,
+    ack_wait: 3600e9,
+  });
+  await (await jsm.jetstream().consumers.get(stream, 'worker')).consume({ callback: () => {} });
+
+  await signIn('app', `/streams/${stream}?tab=consumers`);
+
+  await expect(page.getByRole('row', { name: 'worker' })).toContainText(/At ack limit.*max_ack_pending/);
+});

@@ -164,3 +164,22 @@ test('finds killed servers, also those that died before the page opened', async 
     await Promise.all(servers.map((server) => server.stop()));
   }
 });
+
+test('never says that all is well beside a server that does not respond', async ({ page, signIn, ownServer }) => {
+  const port = await freePort();
+  const start = (name: string, listen: number) =>
+    ownServer(`
+      server_name: ${name}
+      cluster { name: pair, listen: "127.0.0.1:${listen}", routes: ["nats://127.0.0.1:${port}"] }
+      ${accounts.replaceAll(/jetstream: enabled,?/g, '')}`);
+  const [awake, frozen] = await Promise.all([start('awake', port), start('frozen', -1)]);
+  await signIn('admin', '/', awake);
+  await expect(page.getByRole('main')).toContainText(/All is well.*2 of 2/);
+
+  frozen.freeze();
+
+  const shown = await page.waitForFunction(
+    () => /.*1 of 2/s.exec(document.querySelector('main')?.textContent ?? '')?.[0],
+  );
+  expect(await shown.jsonValue()).not.toContain('All is well');
+});

@@ -1,6 +1,7 @@
 import { headers } from '@nats-io/transport-node';
 import { act, button, fillIn, link, sequences, test } from './jetstream';
 import { expect, expectAccessible, hostile } from './support';
+import { slowLine } from './support/line';
 
 test('creates and edits a stream without losing fields, digits or the changes of others', async ({
   page,
@@ -156,4 +157,54 @@ test('shows the delayed messages that wait, with target and due time', async ({ 
   await expect(page.getByRole('row', { name: `#2 ${stream}.unpaid` })).toContainText(String(year));
   await link(page, 'Browse all').click();
   await expect(sequences(page)).toHaveCount(12);
+});
+
+test('lists the delayed messages that are due next', async ({ page, signIn, stream, jsm, fill }) => {
+  await fill([], { allow_msg_schedules: true });
+  for (let hours = 12; hours > 0; hours--) {
+    const delay = headers();
+    delay.set('Nats-Schedule', `@delay ${hours}h`);
+    await jsm.jetstream().publish(`${stream}.unpaid`, '', { headers: delay });
+  }
+
+  await signIn('app', `/streams/${stream}`);
+
+  const links = page.getByRole('table', { name: 'Delayed messages' }).getByRole('link');
+  await expect(links).toHaveText(Array.from({ length: 10 }, (_, i) => `#${12 - i}`));
+});
+
+test('does not offer to cancel a purge that has been sent', async ({ page, signIn, stream, fill }) => {
+  await fill(['a']);
+  const line = await slowLine(page);
+  await signIn('app', `/streams/${stream}`);
+  line.hold('sent', 'STREAM.PURGE');
+
+  await act(page, 'Purge', {}, stream);
+
+  for (const name of ['Cancel', 'Close']) await expect(button(page, name)).toBeDisabled();
+  for (let i = 0; i < 2; i++) await page.keyboard.press('Escape');
+  await expect(page.getByRole('dialog')).toBeVisible();
+  line.release();
+  await expect(page.getByText('Purged 1 message')).toBeVisible();
+});
+
+test('does not claim to have created a stream that exists', async ({ page, signIn, stream, jsm }) => {
+  await jsm.streams.add({ name: stream });
+  await signIn('app', '/streams?view=new');
+
+  await fillIn(page, { Name: stream });
+  await button(page, 'Create').click();
+
+  await expect(page.getByRole('alert')).toContainText(`${stream} exists already`);
+});
+
+test('lowers the duplicate window with the max age', async ({ page, signIn, stream, jsm, fill }) => {
+  await fill([]);
+  await signIn('app', `/streams/${stream}?tab=config`);
+
+  await fillIn(page, { 'Max age': '1m' });
+  await act(page, 'Review changes', {}, stream);
+
+  await expect(page.getByText(`Updated ${stream}.`)).toBeVisible();
+  expect((await jsm.streams.info(stream)).config).toMatchObject({ max_age: 60e9, duplicate_window: 60e9 });
 });

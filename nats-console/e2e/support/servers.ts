@@ -21,6 +21,8 @@ authorization { timeout: 60 }`;
 export interface Server {
   consoleUrl: string;
   natsUrl: string;
+  /** Suspends the process, whose connections stay open. */
+  freeze(): void;
   /** Kills the process, and deletes its files. */
   stop(): Promise<void>;
 }
@@ -56,7 +58,7 @@ export async function startServer(config: string): Promise<Server> {
 
   try {
     await expect(() => child.exitCode ?? readUrls(directory)).toPass(startup);
-    return { ...readUrls(directory), stop };
+    return { ...readUrls(directory), stop, freeze: () => child.kill('SIGSTOP') };
   } catch (cause) {
     await stop();
     throw new Error(`The server did not start with a console:\n${log}`, { cause });

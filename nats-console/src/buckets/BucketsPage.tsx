@@ -5,6 +5,7 @@ import { Database, Plus } from 'lucide-react';
 import { useState } from 'react';
 import { Link, useNavigate } from 'react-router';
 import { type Session, useLive, useSession } from '../nats';
+import { apiSubject, checkAbsent } from '../streams/api';
 import { useAllStreams } from '../streams/info-page';
 import {
   ActionButton,
@@ -77,11 +78,7 @@ export function BucketsPage() {
     Promise.all(shown.map((bucket) => jsm.streams.info(streamOf(bucket)).catch(() => undefined))),
   );
   return (
-    <Page
-      title="Buckets"
-      description="Key-value and object stores"
-      actions={<NewBucket existing={buckets.data ?? []} />}
-    >
+    <Page title="Buckets" description="Key-value and object stores" actions={<NewBucket />}>
       <Card
         actions={
           <SearchBox label="Search buckets" value={q} onChange={(text) => setUrl({ q: text, page: 1 }, 'replace')} />
@@ -114,16 +111,15 @@ export function BucketsPage() {
   );
 }
 
-function NewBucket({ existing }: { existing: Bucket[] }) {
+function NewBucket() {
   const [kind, setKind] = useState<Bucket['kind']>('kv');
   const isClustered = Boolean(useSession().nc.info?.cluster);
   const navigate = useNavigate();
 
-  async function create({ js }: Session, form: FormData) {
+  async function create(session: Session, form: FormData) {
     const name = textOf(form, 'name');
-    if (existing.some((bucket) => bucket.kind === kind && bucket.name === name)) {
-      throw new Error(`${name} exists already. Choose another name.`);
-    }
+    await checkAbsent(session, apiSubject('STREAM.INFO', streamOf({ kind, name })), name);
+    const { js } = session;
     const options = { description: textOf(form, 'description'), replicas: Number(form.get('replicas')) };
     const ttlNanos = Number(parseDuration(textOf(form, 'ttl').trim() || '0'));
     await (kind === 'kv'

@@ -23,7 +23,7 @@ import {
   textOf,
   useUrlState,
 } from '../ui';
-import { messagesAfter } from './bucket';
+import { messagesAfter, versionOf } from './bucket';
 import { type Entry, entryOf, HISTORY_MAX, keyFilter, writeChecked } from './entries';
 
 export function KeyDrawer({
@@ -38,8 +38,9 @@ export function KeyDrawer({
   onClose: () => void;
 }) {
   const [{ revision }, setUrl] = useUrlState({ revision: '' });
+  const [opened, setOpened] = useState<Opened>();
   const history = useLive(
-    ['key', bucket, name, info.state.last_seq],
+    ['key', bucket, name, versionOf(info)],
     async (session) =>
       (await messagesAfter(session, info.config.name, keyFilter(checkSubject(name)), 0, HISTORY_MAX))
         .map(entryOf)
@@ -59,7 +60,9 @@ export function KeyDrawer({
                   Revision {shown.revision} of {formatTime(shown.time)}{' '}
                   {shown !== latest && <Badge tone="warn">not the latest</Badge>}
                 </p>
-                {!info.config.mirror && <KeyActions bucket={bucket} entry={{ ...shown, revision: latest.revision }} />}
+                {!info.config.mirror && (
+                  <KeyActions bucket={bucket} entry={{ ...shown, revision: latest.revision }} onOpen={setOpened} />
+                )}
               </div>
               {shown.isDeleted ? (
                 <Notice>The key was deleted.</Notice>
@@ -105,6 +108,7 @@ export function KeyDrawer({
           )
         }
       </Loaded>
+      {opened && <KeyDialog bucket={bucket} open={opened} onClose={() => setOpened(undefined)} />}
     </Dialog>
   );
 }
@@ -116,12 +120,11 @@ function editableText(value: Uint8Array): string | undefined {
 }
 
 /** Each action expects the revision that was the latest when its dialog opened. */
-function KeyActions({ bucket, entry }: { bucket: string; entry: Entry }) {
-  const [open, setOpen] = useState<Entry & { action: 'edit' | 'delete' }>();
-  const { key } = entry;
-  const subject = `$KV.${bucket}.${key}`;
+type Opened = Entry & { action: 'edit' | 'delete' };
+
+function KeyActions({ bucket, entry, onOpen }: { bucket: string; entry: Entry; onOpen: (opened: Opened) => void }) {
+  const subject = `$KV.${bucket}.${entry.key}`;
   const isEditable = editableText(entry.value) !== undefined;
-  const conflict = `Someone has changed ${key} since revision ${open?.revision}. Nothing was written: cancel, and look at the new value.`;
   return (
     <div className="row">
       <Button
@@ -129,47 +132,52 @@ function KeyActions({ bucket, entry }: { bucket: string; entry: Entry }) {
         needs={subject}
         disabled={!isEditable}
         title={isEditable ? undefined : 'The value is binary or too large to edit here'}
-        onClick={() => setOpen({ ...entry, action: 'edit' })}
+        onClick={() => onOpen({ ...entry, action: 'edit' })}
       >
         Edit
       </Button>
-      <Button icon={Trash2} needs={subject} onClick={() => setOpen({ ...entry, action: 'delete' })}>
+      <Button icon={Trash2} needs={subject} onClick={() => onOpen({ ...entry, action: 'delete' })}>
         Delete key
       </Button>
-      {open?.action === 'edit' && (
-        <ActionDialog
-          title={`Edit ${key}`}
-          verb="Save"
-          onClose={() => setOpen(undefined)}
-          action={async (session, form) => {
-            const saved = await writeChecked(session, bucket, conflict, (kv) =>
-              kv.update(key, textOf(form, 'value'), open.revision),
-            );
-            return `Saved revision ${saved}.`;
-          }}
-        >
-          <Field label="Value" hint={`It is saved only if ${open.revision} is still the latest revision.`}>
-            <textarea name="value" rows={12} defaultValue={editableText(open.value)} />
-          </Field>
-        </ActionDialog>
-      )}
-      {open?.action === 'delete' && (
-        <ActionDialog
-          title={`Delete ${key}`}
-          verb="Delete"
-          confirmName={key}
-          onClose={() => setOpen(undefined)}
-          action={async (session, form) => {
-            const expected = { previousSeq: open.revision };
-            await writeChecked(session, bucket, conflict, (kv) =>
-              form.has('purge') ? kv.purge(key, expected) : kv.delete(key, expected),
-            );
-            return `Deleted ${key}.`;
-          }}
-        >
-          <Checkbox name="purge" label="Purge its history too" />
-        </ActionDialog>
-      )}
     </div>
+  );
+}
+
+/** It stays open, with what was typed, if the key disappears. */
+function KeyDialog({ bucket, open, onClose }: { bucket: string; open: Opened; onClose: () => void }) {
+  const { key } = open;
+  const conflict = `Someone has changed ${key} since revision ${open.revision}. Nothing was written: cancel, and look at the new value.`;
+  return open.action === 'edit' ? (
+    <ActionDialog
+      title={`Edit ${key}`}
+      verb="Save"
+      onClose={onClose}
+      action={async (session, form) => {
+        const saved = await writeChecked(session, bucket, conflict, (kv) =>
+          kv.update(key, textOf(form, 'value'), open.revision),
+        );
+        return `Saved revision ${saved}.`;
+      }}
+    >
+      <Field label="Value" hint={`It is saved only if ${open.revision} is still the latest revision.`}>
+        <textarea name="value" rows={12} defaultValue={editableText(open.value)} />
+      </Field>
+    </ActionDialog>
+  ) : (
+    <ActionDialog
+      title={`Delete ${key}`}
+      verb="Delete"
+      confirmName={key}
+      onClose={onClose}
+      action={async (session, form) => {
+        const expected = { previousSeq: open.revision };
+        await writeChecked(session, bucket, conflict, (kv) =>
+          form.has('purge') ? kv.purge(key, expected) : kv.delete(key, expected),
+        );
+        return `Deleted ${key}.`;
+      }}
+    >
+      <Checkbox name="purge" label="Purge its history too" />
+    </ActionDialog>
   );
 }

@@ -56,7 +56,7 @@ export function KeyValuePage() {
 function Keys({ info }: { info: StreamInfo }) {
   const [{ q, page }, setUrl] = useUrlState({ q: '', page: '1' });
   const isFilter = /[*>]/.test(q);
-  const keys = useSubjects(info, keyFilter(isFilter ? q : '>'), !isFilter && isSubject(q) ? keyFilter(q) : undefined);
+  const keys = useSubjects(info, keyFilter(isFilter ? q : '>'), !isFilter && isSubject(q) ? [keyFilter(q)] : []);
   const found =
     keys.data?.subjects.filter((subject) => isFilter || keyOf(subject).toLowerCase().includes(q.toLowerCase())) ?? [];
   const values = useLastMessages(info, pageOf(found, page));
@@ -99,11 +99,13 @@ function Keys({ info }: { info: StreamInfo }) {
   );
 }
 
-function Watch({ info: { config, state } }: { info: StreamInfo }) {
-  const seen = useRef({ start: state.last_seq, entries: [] as Entry[] });
+function Watch({ info: { config, state, created } }: { info: StreamInfo }) {
+  const seen = useRef({ created, start: state.last_seq, entries: [] as Entry[] });
   const changes = useLive(
     ['bucket watch', useId()],
     async (session) => {
+      // A bucket that was created again counts its revisions from 1.
+      if (seen.current.created !== created) seen.current = { created, start: 0, entries: [] };
       const { start, entries } = seen.current;
       const after = Math.max(entries[0]?.revision ?? start, state.last_seq - WATCHED_MAX);
       const added = await messagesAfter(session, config.name, keyFilter('>'), after, WATCHED_MAX);

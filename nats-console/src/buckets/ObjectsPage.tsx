@@ -1,7 +1,7 @@
 import type { StreamInfo } from '@nats-io/jetstream';
-import { Objm } from '@nats-io/obj';
 import { Download, Files, Trash2, Upload } from 'lucide-react';
 import { useState } from 'react';
+import { flushSync } from 'react-dom';
 import { Link, useParams } from 'react-router';
 import type { Session } from '../nats';
 import {
@@ -31,15 +31,8 @@ import {
 import { AbandonedChunks } from './AbandonedChunks';
 import { BucketPage } from './BucketPage';
 import { useLastMessages, useSubjects } from './bucket';
-import {
-  checkRemovable,
-  contentOf,
-  descriptionFilter,
-  nameOf,
-  objectOf,
-  readObject,
-  type StoredObject,
-} from './objects';
+import { deleteObject, findObjects, putObject } from './object-writes';
+import { descriptionFilters, nameOf, objectOf, readObject, type StoredObject } from './objects';
 
 export function ObjectsPage() {
   const { bucket = '' } = useParams();
@@ -67,8 +60,8 @@ export function ObjectsPage() {
 
 function Objects({ bucket, info }: { bucket: string; info: StreamInfo }) {
   const [{ q, page }, setUrl] = useUrlState({ q: '', page: '1' });
-  const [deleting, setDeleting] = useState<string>();
-  const names = useSubjects(info, '$O.*.M.>', q ? descriptionFilter(q) : undefined);
+  const [deleting, setDeleting] = useState<StoredObject>();
+  const names = useSubjects(info, '$O.*.M.>', q ? descriptionFilters(q) : []);
   const found = (names.data?.subjects ?? [])
     .map((subject) => ({ subject, name: nameOf(subject).toLowerCase() }))
     .filter(({ name }) => name.includes(q.toLowerCase()))
@@ -105,7 +98,8 @@ function Objects({ bucket, info }: { bucket: string; info: StreamInfo }) {
         icon={Trash2}
         label={`Delete ${object.name}`}
         needs={`$O.${bucket}.>`}
-        onClick={() => setDeleting(object.name)}
+        disabled={Boolean(info.config.mirror)}
+        onClick={() => setDeleting(object)}
       />
     </>
   );
@@ -130,7 +124,7 @@ function Objects({ bucket, info }: { bucket: string; info: StreamInfo }) {
               <Table
                 label="Objects"
                 rows={descriptions.data?.flatMap(objectOf) ?? []}
-                rowKey={({ name }) => name}
+                rowKey={({ subject }) => subject}
                 empty={found.length === 0 && empty}
                 columns={[
                   { title: 'Name', kind: 'fill', cell: ({ name }) => name },
@@ -150,15 +144,13 @@ function Objects({ bucket, info }: { bucket: string; info: StreamInfo }) {
       </Card>
       {deleting && (
         <ActionDialog
-          title={`Delete ${deleting}`}
+          title={`Delete ${deleting.name}`}
           verb="Delete"
-          confirmName={deleting}
+          confirmName={deleting.name}
           onClose={() => setDeleting(undefined)}
-          action={async ({ js }) => {
-            const store = await new Objm(js).open(bucket);
-            await checkRemovable(store, deleting);
-            await store.delete(deleting);
-            return `Deleted ${deleting}.`;
+          action={async (session) => {
+            await deleteObject(session, bucket, deleting.subject, deleting.name);
+            return `Deleted ${deleting.name}.`;
           }}
         >
           <p>This cannot be undone.</p>
@@ -171,16 +163,23 @@ function Objects({ bucket, info }: { bucket: string; info: StreamInfo }) {
 function UploadDialog({ bucket, onClose }: { bucket: string; onClose: () => void }) {
   const [replaced, setReplaced] = useState<string>();
   const [sent, setSent] = useState<number>();
+  const [isCommitting, setCommitting] = useState(false);
 
-  async function upload({ js }: Session, form: FormData, signal: AbortSignal) {
+  async function upload(session: Session, form: FormData, signal: AbortSignal) {
     const file = form.get('file') as File;
-    const store = await new Objm(js).open(bucket);
-    if ((await checkRemovable(store, file.name)) && replaced !== file.name) {
+    const existing = await findObjects(session, bucket, file.name);
+    if (existing.length > 0 && replaced !== file.name) {
       setReplaced(file.name);
       throw new Error(`${file.name} exists already. Type its name to replace it.`);
     }
-    const content = contentOf(file, signal, (bytes) => setSent(bytes / Math.max(1, file.size)));
-    await store.put({ name: file.name }, content).finally(() => setSent(undefined));
+    await putObject(session, bucket, file, existing, {
+      signal,
+      onProgress: (bytes) => setSent(bytes / file.size),
+      onCommit: () => flushSync(() => setCommitting(true)),
+    }).finally(() => {
+      setSent(undefined);
+      setCommitting(false);
+    });
     return `Uploaded ${file.name} (${formatBytes(file.size)}).`;
   }
 
@@ -190,6 +189,7 @@ function UploadDialog({ bucket, onClose }: { bucket: string; onClose: () => void
       verb={replaced ? 'Replace' : 'Upload'}
       confirmName={replaced}
       action={upload}
+      canAbort={!isCommitting}
       onClose={onClose}
     >
       <Field label="File">

@@ -39,7 +39,7 @@ export async function subjectsOf({ nc }: Session, stream: string, filter: string
 }
 
 /** The subjects that match `filter`. Those that match `wanted` come first, also if the response for `filter` has no room for them. */
-export function useSubjects({ config, state }: StreamInfo, filter: string, wanted?: string) {
+export function useSubjects({ config, state }: StreamInfo, filter: string, wanted: string[]) {
   const listed = useLive(
     ['bucket subjects', config.name, filter],
     (session) => subjectsOf(session, config.name, filter),
@@ -47,17 +47,23 @@ export function useSubjects({ config, state }: StreamInfo, filter: string, wante
   );
   const named = useLive(
     ['bucket subjects', config.name, wanted],
-    (session) => subjectsOf(session, config.name, wanted ?? filter),
-    { enabled: wanted !== undefined },
+    (session) => Promise.all(wanted.map((each) => subjectsOf(session, config.name, each))),
+    { enabled: wanted.length > 0 },
   );
-  const subjects = [...new Set([...(named.data?.subjects ?? []), ...(listed.data?.subjects ?? [])])];
+  const subjects = [
+    ...new Set([...(named.data?.flatMap((each) => each.subjects) ?? []), ...(listed.data?.subjects ?? [])]),
+  ];
   return { data: listed.data && { subjects, total: listed.data.total }, error: listed.error ?? named.error };
 }
 
+/** Changes with the content: also if a message expires, or the bucket is created again. */
+export const versionOf = ({ created, state }: StreamInfo) => [created, state.last_seq, state.messages];
+
 /** The last message of each subject, loaded again when the bucket has changed. */
-export function useLastMessages({ config, state }: StreamInfo, subjects: string[]) {
+export function useLastMessages(info: StreamInfo, subjects: string[]) {
+  const { config } = info;
   return useLive(
-    ['bucket values', config.name, state.last_seq, subjects],
+    ['bucket values', config.name, versionOf(info), subjects],
     async ({ jsm }) => {
       const messages = await Promise.all(
         subjects.map((subject) => jsm.streams.getMessage(config.name, { last_by_subj: subject })),

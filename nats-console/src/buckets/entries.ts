@@ -5,7 +5,7 @@ import { headerLines } from '../ui';
 
 export const HISTORY_MAX = 64;
 
-const WRONG_LAST_SEQUENCE = [10071, 10164];
+export const WRONG_LAST_SEQUENCE = [10071, 10164];
 
 /** One revision of a key. */
 export interface Entry {

@@ -1,13 +1,12 @@
 import type { StoredMsg } from '@nats-io/jetstream';
-import type { ObjectStore } from '@nats-io/obj';
 import type { Session } from '../nats';
 import { messagesAfter, streamOf } from './bucket';
 
 const CHUNKS_AT_ONCE = 32;
-const PIECE_BYTES = 128 << 10;
 
 /** The description of an object (ADR-20). */
 export interface StoredObject {
+  subject: string;
   name: string;
   time: Date;
   size: number;
@@ -20,19 +19,46 @@ export interface StoredObject {
 const fromBase64Url = (text: string) =>
   Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), (char) => char.charCodeAt(0));
 
-/** The subject of an object's description, in whichever bucket a mirror has it from. */
-export function descriptionFilter(name: string): string {
-  const base64 = btoa(String.fromCharCode(...new TextEncoder().encode(name)));
-  return `$O.*.M.${base64.replaceAll('+', '-').replaceAll('/', '_')}`;
+export const toBase64Url = (bytes: Iterable<number>) =>
+  btoa(String.fromCharCode(...bytes))
+    .replaceAll('+', '-')
+    .replaceAll('/', '_');
+
+const tokenOf = (name: string) => toBase64Url(new TextEncoder().encode(name));
+
+/** The token that the JavaScript client writes, as the console of 0.9.0 did. */
+function latin1TokenOf(name: string): string | undefined {
+  const codes = [...name].map((char) => char.charCodeAt(0));
+  return codes.every((code) => code < 256) ? toBase64Url(codes) : undefined;
 }
 
-/** The last token of a description's subject is the object's name. */
+/** The last token of a description's subject as jnats and the starter write it, and as the clients with the URL alphabet do. */
+export function utf8TokensOf(name: string): [string, string] {
+  const token = tokenOf(name);
+  return [token.replaceAll('-', '+').replaceAll('_', '/'), token];
+}
+
+export const tokensOf = (name: string) => [...new Set([...utf8TokensOf(name), latin1TokenOf(name) ?? tokenOf(name)])];
+
+/** The subjects that an object's description may have, in whichever bucket a mirror has it from. */
+export const descriptionFilters = (name: string) => tokensOf(name).map((token) => `$O.*.M.${token}`);
+
+/** The last token of a description's subject is the object's name, in UTF-8 or else in Latin-1. */
 export function nameOf(subject: string): string {
   try {
-    return new TextDecoder().decode(fromBase64Url(subject.slice(subject.lastIndexOf('.') + 1)));
+    const bytes = fromBase64Url(subject.slice(subject.lastIndexOf('.') + 1));
+    const name = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
+    return tokenOf(name) === toBase64Url(bytes) ? name : String.fromCharCode(...bytes);
   } catch {
     return subject;
   }
+}
+
+export function isNamedBy(subject: string, name: string): boolean {
+  return (
+    /^(?:[^.]+\.){3}[\w+/=-]+$/.test(subject) &&
+    (nameOf(subject) === name || subject.endsWith(`.${latin1TokenOf(name)}`))
+  );
 }
 
 /** Clients write the descriptions, so no field is trusted to have its type. */
@@ -42,7 +68,9 @@ export function objectOf(message: StoredMsg): StoredObject[] {
     const link = info.options?.link;
     return [
       {
-        name: nameOf(message.subject),
+        subject: message.subject,
+        name:
+          typeof info.name === 'string' && isNamedBy(message.subject, info.name) ? info.name : nameOf(message.subject),
         time: message.time,
         size: Number(info.size),
         nuid: String(info.nuid),
@@ -54,15 +82,6 @@ export function objectOf(message: StoredMsg): StoredObject[] {
   } catch {
     return [];
   }
-}
-
-/** Whether the object exists. Throws if removing it would remove others: the client purges the subject that its description names. */
-export async function checkRemovable(store: ObjectStore, name: string): Promise<boolean> {
-  const info = await store.info(name);
-  if (info && (info.name !== name || !/^[\w-]*$/.test(info.nuid ?? ''))) {
-    throw new Error(`The description of ${name} refers to other objects. Delete that message in the bucket’s stream.`);
-  }
-  return info !== null && !info.deleted;
 }
 
 export async function readObject(session: Session, bucket: string, object: StoredObject): Promise<Blob> {
@@ -89,18 +108,4 @@ export async function readObject(session: Session, bucket: string, object: Store
 async function hasDigest(content: Blob, digest: string): Promise<boolean> {
   const actual = new Uint8Array(await crypto.subtle.digest('SHA-256', await content.arrayBuffer()));
   return actual.join() === fromBase64Url(digest.replace(/^sha-256=/i, '')).join();
-}
-
-/** The file in pieces. Once `signal` aborts it fails instead of ending, so that the client removes the chunks and stores no object. */
-export function contentOf(file: File, signal: AbortSignal, onProgress: (bytes: number) => void) {
-  let offset = 0;
-  const pull = async (stream: ReadableStreamDefaultController<Uint8Array>) => {
-    onProgress(offset);
-    const piece = new Uint8Array(await file.slice(offset, offset + PIECE_BYTES).arrayBuffer());
-    signal.throwIfAborted();
-    offset += piece.length;
-    if (piece.length > 0) stream.enqueue(piece);
-    else stream.close();
-  };
-  return new ReadableStream<Uint8Array>({ pull }, { highWaterMark: 0 });
 }

@@ -3,11 +3,11 @@ import { Pause, Play, RotateCcw, Trash2 } from 'lucide-react';
 import { useNavigate } from 'react-router';
 import { requestJson, type Session } from '../nats';
 import { PartitionNotice } from '../partitions/PartitionNotice';
-import { apiSubject, streamInfo } from '../streams/api';
-import { getMessage } from '../streams/messages/stored';
+import { apiSubject } from '../streams/api';
 import {
   type Action,
   ActionButton,
+  Checkbox,
   describeMoment,
   Field,
   formatTime,
@@ -17,6 +17,7 @@ import {
   plural,
   textOf,
 } from '../ui';
+import { checkSequence, firstUnacknowledged, sequenceAt } from './reset';
 
 const PAUSE_MINUTES = { '5 minutes': 5, '1 hour': 60, '1 day': 1440, '1 week': 7 * 1440, '1 year': 365 * 1440 };
 
@@ -35,10 +36,16 @@ export function ConsumerActions({ info }: { info: ConsumerInfo }) {
     await requestJson(nc, subject('PAUSE'));
     return `Resumed ${name}.`;
   };
-  const reset: Action<FormData> = async (session, form) => {
+  const targetOf = async (session: Session, form: FormData) => {
     const time = textOf(form, 'time').trim();
-    if (time && textOf(form, 'seq')) throw new Error('Enter a sequence or a time, not both.');
-    const seq = time ? await sequenceAt(session, stream, parseMoment(time)) : Number(textOf(form, 'seq'));
+    const seq = Number(textOf(form, 'seq'));
+    if (time && seq) throw new Error('Enter a sequence or a time, not both.');
+    if (time) return sequenceAt(session, stream, parseMoment(time));
+    if (seq) return checkSequence(session, stream, seq);
+    return form.has('skip') ? 0 : firstUnacknowledged(session, info);
+  };
+  const reset: Action<FormData> = async (session, form) => {
+    const seq = await targetOf(session, form);
     const response = await requestJson<{ reset_seq: number }>(session.nc, subject('RESET'), { seq });
     return `${name} continues at message ${response.reset_seq}.`;
   };
@@ -93,6 +100,7 @@ export function ConsumerActions({ info }: { info: ConsumerInfo }) {
           hint="Such as 2030-01-31 12:00, or 2h for two hours ago"
           describe={(text) => describeMoment(parseMoment(text))}
         />
+        <Checkbox name="skip" label="With empty fields, skip the messages that have no deliveries left" />
       </ActionButton>
       <ActionButton
         title={`Delete ${name}`}
@@ -111,11 +119,4 @@ export function ConsumerActions({ info }: { info: ConsumerInfo }) {
       </ActionButton>
     </>
   );
-}
-
-/** The first message at or after a time. The end of the stream is read first, so that a message which arrives meanwhile is not skipped. */
-async function sequenceAt(session: Session, stream: string, time: Date): Promise<number> {
-  const { state } = await streamInfo(session, stream);
-  const first = await getMessage(session, stream, { start_time: time.toISOString(), next_by_subj: '>' });
-  return first?.seq ?? state.last_seq + 1;
 }

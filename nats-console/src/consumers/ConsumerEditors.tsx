@@ -1,7 +1,7 @@
 import type { ConsumerInfo } from '@nats-io/jetstream';
 import { useNavigate } from 'react-router';
 import { requestJson } from '../nats';
-import { apiSubject, checkName } from '../streams/api';
+import { apiSubject, checkAbsent, checkName } from '../streams/api';
 import { ConfigForm } from '../streams/config/ConfigForm';
 import { ConfigUpdate } from '../streams/config/ConfigUpdate';
 import { type JsonObject, stringifyExact } from '../streams/config/exact-json';
@@ -25,10 +25,11 @@ function requestOf(action: 'create' | 'update', stream: string, name: string, co
 
 export function NewConsumerPage({ stream }: { stream: string }) {
   const navigate = useNavigate();
-  const create = useAction<JsonObject>(async ({ nc }, config) => {
+  const create = useAction<JsonObject>(async (session, config) => {
     const name = checkName(config.durable_name || config.name);
     const { subject, body } = requestOf('create', stream, name, config);
-    await requestJson(nc, subject, stringifyExact(body));
+    await checkAbsent(session, apiSubject('CONSUMER.INFO', stream, name), name);
+    await requestJson(session.nc, subject, stringifyExact(body));
     await navigate(path`/streams/${stream}/consumers/${name}`, { replace: true });
     return `Created consumer ${name}.`;
   });

@@ -18,6 +18,7 @@ import {
   Stats,
   Table,
 } from '../ui';
+import { ackLimitOf } from './diagnosis';
 import { countMissed, describeCause, type Missed, missedOf } from './missed';
 
 const MISSED_COLUMNS: Column<Missed>[] = [
@@ -30,7 +31,7 @@ const MISSED_COLUMNS: Column<Missed>[] = [
 export function ConsumerOverview({ info, history }: { info: ConsumerInfo; history: Sample<ConsumerInfo>[] }) {
   const { config } = info;
   const { max_deliver: deliveries = -1 } = config;
-  const limit = Number(config.metadata?.['broker.in_force.parallel_keys'] ?? config.max_ack_pending ?? -1);
+  const limit = ackLimitOf(info).count;
   const { in_force: inForce } = info as { in_force?: { dead_letter?: string } };
   const deadLetters = inForce?.dead_letter;
   const missed = countMissed(info);

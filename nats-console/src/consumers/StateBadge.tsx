@@ -3,6 +3,7 @@ import type { Diagnosis } from './diagnosis';
 
 export const CONSUMER_STATES: Record<Diagnosis['state'], { label: string; tone: Tone }> = {
   ok: { label: 'Working', tone: 'good' },
+  limited: { label: 'At ack limit', tone: 'info' },
   idle: { label: 'Idle', tone: 'neutral' },
   paused: { label: 'Paused', tone: 'info' },
   unknown: { label: 'Unknown', tone: 'neutral' },

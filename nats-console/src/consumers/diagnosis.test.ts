@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Finding } from '../overview/findings';
 import { diagnose, diagnoseAll } from './diagnosis';
 
-const info = { name: 'C', num_pending: 0, num_ack_pending: 0, cluster: { leader: 'a' } } as ConsumerInfo;
+const info = { name: 'C', config: {}, num_pending: 0, num_ack_pending: 0, cluster: { leader: 'a' } } as ConsumerInfo;
 const failing = { consumer: 'C', kind: 'consumer_failing', severity: 'problem', cause: 'All failed.' } as Finding;
 const stateOf = (findings: Finding[], checked: string[], silenced: Finding[] = []) =>
   diagnose(info, { report: { findings, checked, silenced }, error: null }).state;

@@ -2,10 +2,21 @@ import type { ConsumerInfo } from '@nats-io/jetstream';
 import { explain } from '../nats';
 import { type Finding, streamsOf } from '../overview/findings';
 import type { LiveFindings } from '../overview/use-findings';
-import { plural } from '../ui/format';
+import { formatCount, plural } from '../ui/format';
 
 /** The most urgent last. */
-const STATES = ['idle', 'ok', 'silenced', 'paused', 'unknown', 'warning', 'stuck', 'failing', 'losing'] as const;
+const STATES = [
+  'idle',
+  'ok',
+  'limited',
+  'silenced',
+  'paused',
+  'unknown',
+  'warning',
+  'stuck',
+  'failing',
+  'losing',
+] as const;
 
 export interface Diagnosis {
   state: (typeof STATES)[number];
@@ -38,10 +49,23 @@ export function diagnose(info: ConsumerInfo, { report, error }: LiveFindings): D
   if (leader && !report.checked.includes(leader)) return plain('unknown', `Not checked: ${leader} has not reported.`);
   const silenced = report.silenced.find((each) => isAbout(each, info));
   if (silenced) return { state: 'silenced', sentence: `${silenced.title}.`, advice: `Silenced: ${silenced.reason}` };
+  const limit = ackLimitOf(info);
+  if (limit.count > 0 && info.num_ack_pending >= limit.count) {
+    const sentence = `At ${limit.name}, with ${plural(info.num_ack_pending, 'unacknowledged message')} and ${formatCount(info.num_pending)} to deliver.`;
+    return { state: 'limited', sentence, advice: 'It delivers no new message until a client acknowledges one.' };
+  }
   const backlog = info.num_pending + info.num_ack_pending;
   return backlog > 0
     ? plain('ok', `${plural(backlog, 'message')} to process.`)
     : plain('idle', 'There is nothing to deliver.');
+}
+
+/** How many messages may await their acknowledgement, and the setting that says so. */
+export function ackLimitOf({ config }: ConsumerInfo) {
+  const keys = config.metadata?.['broker.in_force.parallel_keys'];
+  return keys
+    ? { name: 'broker.parallel_keys', count: Number(keys) }
+    : { name: 'max_ack_pending', count: config.max_ack_pending ?? -1 };
 }
 
 /** The worst diagnosis among the partitions of a consumer. */

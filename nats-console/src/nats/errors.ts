@@ -36,5 +36,7 @@ export function explain(error: unknown): string {
     }
   }
   const text = error instanceof Error ? error.message : String(error);
-  return text.charAt(0).toUpperCase() + text.slice(1);
+  // The console's own errors are sentences already, and may begin with a name. So may the server's, such as max_age.
+  const isOwn = error instanceof Error && error.constructor === Error;
+  return isOwn ? text : text.replace(/^[a-z](?=[a-z]*(?:[ :,]|$))/, (letter) => letter.toUpperCase());
 }

@@ -2,7 +2,16 @@ import { BellOff, CircleHelp, LoaderCircle } from 'lucide-react';
 import { Link } from 'react-router';
 import { type Session, useSession } from '../nats';
 import { Ago, Facts, formatCount, Pager, pageOf, path, TONE_ICONS, useUrlState } from '../ui';
-import { type Finding, failures, inOrder, joinLaggingReplicas, partitionsOf, TOPICS, verdictOf } from './findings';
+import {
+  type Finding,
+  failures,
+  inOrder,
+  joinLaggingReplicas,
+  partitionsOf,
+  silenceOf,
+  TOPICS,
+  verdictOf,
+} from './findings';
 import { SilenceButton } from './SilenceButton';
 import { useFindings } from './use-findings';
 
@@ -15,12 +24,21 @@ const SEVERITIES = {
   unchecked: { label: 'Unknown', tone: 'neutral', Icon: CircleHelp },
 };
 
-/** The verdict and its findings. `scope` says what they cover; `errors` are those of the page's other requests. */
-export function Health({ scope, errors }: { scope: string; errors: Record<string, unknown> }) {
+/** The verdict and its findings. `scope` says what they cover; `errors` are those of the page's other requests, and `missing` the servers that have not answered them. */
+export function Health({
+  scope,
+  errors,
+  missing = [],
+}: {
+  scope: string;
+  errors: Record<string, unknown>;
+  missing?: string[];
+}) {
   const { report, error } = useFindings();
-  const findings = joinLaggingReplicas(
+  const reported = joinLaggingReplicas(
     inOrder([...(report?.findings ?? []), ...failures({ findings: error, ...errors })]),
   );
+  const findings = reported.length > 0 ? reported : silenceOf(missing);
   const isChecking = !report && !error;
   const { tone, title } = verdictOf(findings, isChecking);
   const Icon = TONE_ICONS[tone];

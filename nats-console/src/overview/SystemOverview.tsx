@@ -20,6 +20,7 @@ export function SystemOverview() {
       <Health
         scope="The checks cover servers, storage and certificates, and the streams, consumers and connections of all accounts."
         errors={{ servers: system.error }}
+        missing={system.data?.missing.map(({ name }) => name)}
       />
       {system.data && <Totals system={system.data} accounts={accounts.data} />}
       <TrafficCharts samples={samples} />

@@ -171,6 +171,13 @@ export function failures(errors: Record<string, unknown>): Finding[] {
   return Object.entries(errors).flatMap(([what, error]) => (error ? [unchecked(what, explain(error))] : []));
 }
 
+/** For servers that the page has missed before any other server has. */
+export function silenceOf(names: string[]): Finding[] {
+  return names.length > 0
+    ? [unchecked(listOf(names), 'The server does not respond.', 'Check its /healthz and its log.')]
+    : [];
+}
+
 function unchecked(what: string, cause: string, remedy = ''): Finding {
   const title = `Not checked: ${what}`;
   return { id: title, kind: 'not_checked', severity: 'unchecked', topic: 'servers', title, cause, remedy };

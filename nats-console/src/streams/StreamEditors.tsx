@@ -1,20 +1,21 @@
 import { useNavigate } from 'react-router';
 import { requestJson } from '../nats';
 import { Page, path, useAction } from '../ui';
-import { apiSubject, checkName } from './api';
+import { apiSubject, checkAbsent, checkName } from './api';
 import { ConfigForm } from './config/ConfigForm';
 import { ConfigUpdate } from './config/ConfigUpdate';
 import { type JsonObject, stringifyExact } from './config/exact-json';
 import { STREAMS_LINK } from './links';
-import { destructiveChanges, STREAM_SETTINGS } from './stream-settings';
+import { destructiveChanges, STREAM_SETTINGS, withFittingWindow } from './stream-settings';
 
 const NEW_STREAM = { name: '', subjects: [], retention: 'limits', storage: 'file', num_replicas: 1 };
 
 export function NewStreamPage() {
   const navigate = useNavigate();
-  const create = useAction<JsonObject>(async ({ nc }, config) => {
+  const create = useAction<JsonObject>(async (session, config) => {
     const name = checkName(config.name);
-    await requestJson(nc, apiSubject('STREAM.CREATE', name), stringifyExact(config));
+    await checkAbsent(session, apiSubject('STREAM.INFO', name), name);
+    await requestJson(session.nc, apiSubject('STREAM.CREATE', name), stringifyExact(config));
     await navigate(path`/streams/${name}`, { replace: true });
     return `Created stream ${name}.`;
   });
@@ -38,6 +39,7 @@ export function EditStream({ stream }: { stream: string }) {
       sections={STREAM_SETTINGS}
       infoSubject={apiSubject('STREAM.INFO', stream)}
       requestFor={(config) => ({ subject: apiSubject('STREAM.UPDATE', stream), body: config })}
+      complete={withFittingWindow}
       findDestructive={destructiveChanges}
     />
   );

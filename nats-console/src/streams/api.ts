@@ -1,5 +1,5 @@
 import type { ConsumerInfo, StreamInfo } from '@nats-io/jetstream';
-import { requestJson, type Session, TIMEOUT_MILLIS, useLive } from '../nats';
+import { ApiError, checkSubject, requestJson, type Session, TIMEOUT_MILLIS, useLive } from '../nats';
 import { isObject, type JsonObject, parseExact } from './config/exact-json';
 
 export const isName = (name: string) => /^[^ \t\r\n\f.*>/\\]+$/.test(name);
@@ -53,9 +53,18 @@ export async function listAll<T>({ nc }: Session, subject: string, filter = {}):
   return items;
 }
 
-/** The configuration in an info response, with all its digits. */
-export async function exactConfig({ nc }: Session, infoSubject: string): Promise<JsonObject> {
-  const { config, error } = parseExact((await nc.request(infoSubject, '', { timeout: TIMEOUT_MILLIS })).string());
+/** The configuration in the response to an info or update request, with all its digits. */
+export async function exactConfig({ nc }: Session, subject: string, body = ''): Promise<JsonObject> {
+  const response = await nc.request(checkSubject(subject, 'filter'), body, { timeout: TIMEOUT_MILLIS });
+  const { config, error } = parseExact(response.string());
+  if (isObject(error)) throw new ApiError(String(error.description), Number(error.code), Number(error.err_code));
   if (isObject(config)) return config;
-  throw new Error(isObject(error) ? String(error.description) : 'The response has no configuration.');
+  throw new Error('The response has no configuration.');
+}
+
+/** The server answers a repeated creation as it answers the first. Any error is left to the creation to report. */
+export async function checkAbsent({ nc, mayPublish }: Session, infoSubject: string, name: string) {
+  if (mayPublish(infoSubject) && (await requestJson(nc, infoSubject).catch(() => undefined))) {
+    throw new Error(`${name} exists already. Choose another name.`);
+  }
 }

@@ -85,3 +85,11 @@ export function destructiveChanges(before: JsonObject, after: JsonObject): strin
       : key === 'mirror' || (PERMANENT.includes(key) && after[key]),
   );
 }
+
+/** The server refuses a duplicate window that is longer than the max age. One that the user has set is left to that refusal. */
+export function withFittingWindow(before: JsonObject, after: JsonObject): JsonObject {
+  const isTooLong = Number(after.max_age) > 0 && Number(after.duplicate_window) > Number(after.max_age);
+  return isTooLong && after.duplicate_window === before.duplicate_window
+    ? { ...after, duplicate_window: after.max_age }
+    : after;
+}

@@ -1,3 +1,4 @@
+import { errors } from '@nats-io/nats-core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { createContext, type ReactNode, use, useEffect, useRef, useState } from 'react';
 import { type Session, useSession } from '../nats';
@@ -35,7 +36,11 @@ export function useAction<Input = void>(action: Action<Input>, onDone?: () => vo
   return useMutation({
     mutationFn: (input: Input) => {
       running.current = new AbortController();
-      return action(session, input, running.current.signal);
+      return action(session, input, running.current.signal).catch((error) => {
+        throw error instanceof errors.TimeoutError
+          ? new Error('No response came in time. The action may still take effect, so check before you try again.')
+          : error;
+      });
     },
     onSuccess: (text) => {
       toast({ text });

@@ -8,12 +8,14 @@ interface DialogProps {
   title: string;
   /** A drawer is for the details of a row. */
   kind?: 'dialog' | 'drawer';
+  /** While a request runs that closing would not take back. */
+  isLocked?: boolean;
   onClose: () => void;
   children: ReactNode;
 }
 
 /** Open while it is rendered. */
-export function Dialog({ title, kind = 'dialog', onClose, children }: DialogProps) {
+export function Dialog({ title, kind = 'dialog', isLocked, onClose, children }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
     const element = dialog.current;
@@ -26,12 +28,13 @@ export function Dialog({ title, kind = 'dialog', onClose, children }: DialogProp
       ref={dialog}
       className={kind}
       aria-label={title}
-      closedby={kind === 'drawer' ? 'any' : undefined}
+      closedby={isLocked ? 'none' : kind === 'drawer' ? 'any' : undefined}
+      onCancel={(event) => isLocked && event.preventDefault()}
       onClose={(event) => event.target === event.currentTarget && onClose()}
     >
       <header>
         <h2>{title}</h2>
-        <IconButton icon={X} label="Close" onClick={onClose} />
+        <IconButton icon={X} label="Close" disabled={isLocked} onClick={onClose} />
       </header>
       <div className="stack">{children}</div>
     </dialog>
@@ -45,6 +48,8 @@ interface ActionDialogProps {
   /** For an action that destroys data: the name that has to be typed. */
   confirmName?: string;
   action: Action<FormData>;
+  /** Whether the running action ends without an effect when its signal aborts. Otherwise it cannot be cancelled. */
+  canAbort?: boolean;
   onDone?: () => void;
   children: ReactNode;
 }
@@ -55,6 +60,7 @@ export function ActionDialog({
   verb,
   confirmName,
   action,
+  canAbort,
   onDone,
   onClose,
   children,
@@ -65,8 +71,9 @@ export function ActionDialog({
     onDone?.();
   });
   const destroys = confirmName !== undefined;
+  const isLocked = run.isPending && !canAbort;
   return (
-    <Dialog title={title} onClose={onClose}>
+    <Dialog title={title} isLocked={isLocked} onClose={onClose}>
       <Form onSubmit={run.mutate}>
         {children}
         {destroys && (
@@ -81,7 +88,9 @@ export function ActionDialog({
         )}
         <ErrorNotice error={run.error} />
         <div className="row end">
-          <Button onClick={onClose}>Cancel</Button>
+          <Button disabled={isLocked} onClick={onClose}>
+            Cancel
+          </Button>
           <Button
             type="submit"
             variant={destroys ? 'danger' : 'primary'}

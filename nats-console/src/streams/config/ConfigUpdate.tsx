@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { requestJson, type Session, useLive } from '../../nats';
+import { type Session, useLive } from '../../nats';
 import { ActionDialog, Facts, Loaded, Notice } from '../../ui';
 import { exactConfig } from '../api';
 import { ConfigForm } from './ConfigForm';
@@ -11,11 +11,20 @@ interface ConfigUpdateProps {
   sections: Sections;
   infoSubject: string;
   requestFor: (config: JsonObject) => { subject: string; body: JsonObject };
+  /** Adds the changes that those of the user require. */
+  complete?: (before: JsonObject, after: JsonObject) => JsonObject;
   findDestructive: (before: JsonObject, after: JsonObject) => string[];
 }
 
 /** Edits an existing configuration, and shows the changes before it saves them. */
-export function ConfigUpdate({ name, sections, infoSubject, requestFor, findDestructive }: ConfigUpdateProps) {
+export function ConfigUpdate({
+  name,
+  sections,
+  infoSubject,
+  requestFor,
+  complete,
+  findDestructive,
+}: ConfigUpdateProps) {
   const query = useLive(['config', infoSubject], (session) => exactConfig(session, infoSubject), {
     refreshMillis: false,
   });
@@ -24,7 +33,7 @@ export function ConfigUpdate({ name, sections, infoSubject, requestFor, findDest
 
   function review(before: JsonObject, after: JsonObject) {
     if (changedFields(before, after).length === 0) throw new Error('Nothing was changed.');
-    setUpdate({ before, after });
+    setUpdate({ before, after: complete?.(before, after) ?? after });
   }
 
   async function save(session: Session, { before, after }: Update) {
@@ -35,8 +44,12 @@ export function ConfigUpdate({ name, sections, infoSubject, requestFor, findDest
       );
     }
     const { subject, body } = requestFor(after);
-    await requestJson(session.nc, subject, stringifyExact(body));
-    return `Updated ${name}.`;
+    const stored = await exactConfig(session, subject, stringifyExact(body));
+    const others = overruled({ before, after }, stored).map((field) => `${field} is ${show(stored, field, sections)}`);
+    if (others.length === 0) return `Updated ${name}.`;
+    const outcome = `The server has chosen otherwise: ${others.join(', ')}.`;
+    if (changedFields(before, stored).length === 0) throw new Error(`Nothing was changed. ${outcome}`);
+    return `Updated ${name} in part. ${outcome}`;
   }
 
   return (
@@ -75,18 +88,29 @@ interface Update {
   after: JsonObject;
 }
 
+/** The changed fields that the server has kept, or set to another value. It fills in what is empty, and adds to objects. */
+function overruled({ before, after }: Update, stored: JsonObject): string[] {
+  const changed = changedFields(before, stored);
+  const different = changedFields(after, stored);
+  return changedFields(before, after).filter(
+    (field) =>
+      different.includes(field) && (!changed.includes(field) || (after[field] && typeof after[field] !== 'object')),
+  );
+}
+
+function show(config: JsonObject, field: string, sections: Sections): string {
+  const value = config[field];
+  const setting = Object.values(sections)
+    .flat()
+    .find((each) => each.path.join() === field);
+  if (value === undefined) return 'not set';
+  return setting && typeof value !== 'object' ? settingText(config, setting) || 'not set' : stringifyExact(value);
+}
+
 function Changes({ before, after, sections }: Update & { sections: Sections }) {
-  const show = (config: JsonObject, field: string) => {
-    const value = config[field];
-    const setting = Object.values(sections)
-      .flat()
-      .find((each) => each.path.join() === field);
-    if (value === undefined) return 'not set';
-    return setting && typeof value !== 'object' ? settingText(config, setting) || 'not set' : stringifyExact(value);
-  };
   const change = (field: string) => (
     <code>
-      <del className="muted">{show(before, field)}</del> → {show(after, field)}
+      <del className="muted">{show(before, field, sections)}</del> → {show(after, field, sections)}
     </code>
   );
   return <Facts facts={Object.fromEntries(changedFields(before, after).map((field) => [field, change(field)]))} />;

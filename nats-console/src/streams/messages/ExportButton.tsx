@@ -14,6 +14,7 @@ export function ExportButton({ stream, rows }: { stream: string; rows: MessageRo
       const message = await getMessage(session, stream, { seq });
       if (message) lines.set(seq, new Blob([line(message)]));
     });
+    signal.throwIfAborted();
     download(`${stream}.${extension}`, new Blob([head, ...rows.flatMap(({ seq }) => lines.get(seq) ?? [])]));
     const gone = rows.length - lines.size;
     return `Exported ${plural(lines.size, 'message')}${gone > 0 ? `; the stream no longer has the other ${gone}` : ''}.`;
@@ -25,6 +26,7 @@ export function ExportButton({ stream, rows }: { stream: string; rows: MessageRo
       icon={Download}
       disabled={rows.length === 0}
       action={save}
+      canAbort
     >
       <Field label="Format" hint="In CSV, an apostrophe precedes whatever a spreadsheet would take for a formula.">
         <select name="format">

@@ -16,7 +16,7 @@ import {
 } from '../../ui';
 import { apiSubject } from '../api';
 import { ResendButton } from './ResendButton';
-import { getMessage, headersOf } from './stored';
+import { getMessage, headersOf, statusOf } from './stored';
 
 interface DrawerProps {
   stream: string;
@@ -39,7 +39,9 @@ export function MessageDrawer(props: DrawerProps) {
 function Details({ stream, factsOf, seq, onDeleted }: DrawerProps & { seq: number; onDeleted: () => void }) {
   const load = async (session: Session) => {
     const message = await getMessage(session, stream, { seq });
-    return message ? { ...message, headers: headersOf(message), data: bytesOf(message.data) } : null;
+    return message
+      ? { ...message, status: statusOf(message), headers: headersOf(message), data: bytesOf(message.data) }
+      : null;
   };
   const query = useLive(['message', stream, seq], load, { refreshMillis: false });
   const subject = apiSubject('STREAM.MSG.DELETE', stream);
@@ -59,6 +61,7 @@ function Details({ stream, factsOf, seq, onDeleted }: DrawerProps & { seq: numbe
               facts={{
                 Subject: <code>{message.subject}</code>,
                 Stored: <span title={message.time}>{formatTime(message.time)}</span>,
+                Status: message.status,
                 ...factsOf?.(message.headers),
               }}
             />

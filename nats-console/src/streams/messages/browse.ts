@@ -19,6 +19,8 @@ export interface MessagePage {
   older?: number;
   newer?: number;
   state: StreamState;
+  /** When the stream was created. */
+  created?: string;
 }
 
 export const useBrowseState = () => useUrlState(DEFAULTS);
@@ -35,7 +37,7 @@ export function useMessagePage(stream: string, revision?: unknown) {
 }
 
 async function loadPage(session: Session, stream: string, view: View, signal: AbortSignal, shown?: MessagePage) {
-  const { state } = await streamInfo(session, stream);
+  const { state, created } = await streamInfo(session, stream);
   const filter = checkSubject(view.subject || '>', 'filter');
   const next: Next<MessageRow> = async (seq) => {
     signal.throwIfAborted();
@@ -43,8 +45,10 @@ async function loadPage(session: Session, stream: string, view: View, signal: Ab
   };
   const hasGaps = filter !== '>' || state.num_deleted > 0;
   const reader: Reader = (high) => (hasGaps ? next : readingAhead(next, high));
-  if (view.live)
-    return pageUpTo(reader, state, state.last_seq, shown && hasOnlyGrown(shown.state, state) ? shown : undefined);
+  if (view.live) {
+    const isValid = shown?.created === created && hasOnlyGrown(shown.state, state);
+    return { ...(await pageUpTo(reader, state, state.last_seq, isValid ? shown : undefined)), created };
+  }
   if (view.time) {
     const first = await getRow(session, stream, { start_time: view.time, next_by_subj: filter });
     return pageFrom(reader, state, first?.seq ?? state.last_seq + 1);

@@ -27,6 +27,7 @@ export interface MessageRow {
 interface Selector {
   seq?: number;
   next_by_subj?: string;
+  last_by_subj?: string;
   start_time?: string;
 }
 
@@ -56,4 +57,9 @@ export function rowOf(message: StoredMessage): MessageRow {
 /** The lines after `NATS/1.0`. */
 export function headersOf({ hdrs }: StoredMessage): string {
   return new TextDecoder().decode(bytesOf(hdrs)).split('\r\n').slice(1).join('\n').trim();
+}
+
+/** What follows `NATS/1.0` in its line, such as `404 No Messages`. */
+export function statusOf({ hdrs }: StoredMessage): string | undefined {
+  return /^NATS\/1\.0 +(\S.*)/.exec(new TextDecoder().decode(bytesOf(hdrs)))?.[1];
 }

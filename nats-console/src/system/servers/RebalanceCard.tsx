@@ -160,7 +160,7 @@ function PlanDialog({ onClose }: { onClose: () => void }) {
     return 'The rebalance has started. It continues if you leave this page.';
   }, onClose);
   return (
-    <Dialog title="Rebalance the replicas" onClose={onClose}>
+    <Dialog title="Rebalance the replicas" isLocked={start.isPending} onClose={onClose}>
       <Loaded query={plan}>
         {({ moves, servers }) => (
           <>
@@ -181,7 +181,9 @@ function PlanDialog({ onClose }: { onClose: () => void }) {
       </Loaded>
       <ErrorNotice error={start.error} />
       <div className="row end">
-        <Button onClick={onClose}>Cancel</Button>
+        <Button disabled={start.isPending} onClick={onClose}>
+          Cancel
+        </Button>
         <Button
           variant="primary"
           busy={start.isPending}
