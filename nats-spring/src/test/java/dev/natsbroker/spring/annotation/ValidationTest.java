@@ -4,9 +4,9 @@ import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.LogCapture;
 import io.nats.client.Connection;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.StorageType;
@@ -20,17 +20,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.annotation.DestinationVariable;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.MethodValidationPostProcessor;
+import org.springframework.validation.beanvalidation.OptionalValidatorFactoryBean;
 import reactor.core.publisher.Mono;
 
 /** Crosses the shapes of an argument with the kinds of listener. Each gets a message with the number -1, which is invalid, and one with 1. */
@@ -40,6 +42,9 @@ class ValidationTest {
     static final BrokerFixture nats = new BrokerFixture();
 
     private static final Queue<Integer> HANDLED = new ConcurrentLinkedQueue<>();
+
+    @RegisterExtension
+    final LogCapture log = new LogCapture();
 
     private final Connection connection = nats.connect();
 
@@ -365,17 +370,42 @@ class ValidationTest {
         }
     }
 
-    static class Overriding implements Consumer<String> {
+    static class Overriding implements UnaryOperator<String> {
         @Override
         @Subscribe("asked")
-        public void accept(@NotEmpty String text) {}
+        public String apply(@NotEmpty String text) {
+            return "handled";
+        }
+    }
+
+    static class UnknownContainer {
+        @Subscribe("asked")
+        public Mono<@NotEmpty String> on(@NotEmpty String text) {
+            return Mono.just("handled");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Overriding.class, UnknownContainer.class})
+    void shouldWarnOfConstraintsThatTheProviderRefuses(Class<?> listener) {
+        try (ListenerContext context = ListenerContext.start(nats, listener)) {
+            assertThat(nats.askUntilAnswered("asked", "x")).isEqualTo("handled");
+            assertThat(log.lines()).anyMatch(line -> line.contains("are not checked") && line.contains("HV000"));
+        }
+    }
+
+    /** What Spring MVC registers if only the API of Bean Validation is on the class path. */
+    static class WithoutProvider extends OptionalValidatorFactoryBean {
+        @Override
+        public void afterPropertiesSet() {}
     }
 
     @Test
-    void shouldRefuseAtStartupAConstraintThatCannotBeChecked() {
-        assertThatThrownBy(() -> ListenerContext.start(nats, Overriding.class))
-                .hasStackTraceContaining("cannot be checked")
-                .hasStackTraceContaining("remove the constraints");
+    void shouldWarnOfConstraintsIfTheValidatorHasNoProvider() {
+        try (ListenerContext context = ListenerContext.start(nats, WithoutProvider.class, Overriding.class)) {
+            assertThat(nats.askUntilAnswered("asked", "x")).isEqualTo("handled");
+            assertThat(log.lines()).anyMatch(line -> line.contains("add a Bean Validation provider"));
+        }
     }
 
     private static Class<?> shape(String name) throws ClassNotFoundException {

@@ -5,6 +5,8 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.BridgeMethodResolver;
 import org.springframework.core.MethodParameter;
@@ -25,6 +27,8 @@ import org.springframework.validation.method.ParameterValidationResult;
  * Bean Validation. Thread-safe.
  */
 final class ArgumentConstraints {
+    private static final Logger log = LoggerFactory.getLogger(ArgumentConstraints.class);
+
     private final ListenerMethod method;
     private final Method declared;
     private final List<ListenerArgument> arguments;
@@ -38,22 +42,35 @@ final class ArgumentConstraints {
         this.arguments = arguments;
         this.validation = new MethodValidationAdapter(validator);
         this.groups = ValidationAnnotationUtils.determineValidationGroups(method.getBean(), declared);
-        try {
-            validator.getConstraintsForClass(AopUtils.getTargetClass(method.getBean()));
-        } catch (ValidationException e) {
-            throw new IllegalStateException(
-                    "The constraints on the arguments of " + method.getShortLogMessage() + " cannot be checked: "
-                            + e.getMessage() + " Correct the annotations in its class, or remove the constraints",
-                    e);
-        }
     }
 
-    /** Returns null if the validator is not one of Bean Validation. */
+    /** Warns and returns null if they cannot be checked. The method works all the same, and such annotations often only document it. */
     static @Nullable ArgumentConstraints of(
             ListenerMethod method, List<ListenerArgument> arguments, Validator validator) {
-        jakarta.validation.Validator standard =
-                validator instanceof SmartValidator smart ? smart.unwrap(jakarta.validation.Validator.class) : null;
-        return standard == null ? null : new ArgumentConstraints(method, arguments, standard);
+        jakarta.validation.Validator standard = providerOf(validator);
+        if (standard == null) {
+            ArgumentValidation.warnOfNoProvider(method);
+            return null;
+        }
+        try {
+            standard.getConstraintsForClass(AopUtils.getTargetClass(method.getBean()));
+        } catch (ValidationException e) {
+            log.warn(
+                    "The constraints on the arguments of {} are not checked: {} Correct the annotations in its class",
+                    method.getShortLogMessage(),
+                    e.getMessage());
+            return null;
+        }
+        return new ArgumentConstraints(method, arguments, standard);
+    }
+
+    private static jakarta.validation.@Nullable Validator providerOf(Validator validator) {
+        try {
+            return validator instanceof SmartValidator smart ? smart.unwrap(jakarta.validation.Validator.class) : null;
+        } catch (IllegalStateException noProvider) {
+            // Spring MVC has a validator even if only the API is on the class path.
+            return null;
+        }
     }
 
     /**

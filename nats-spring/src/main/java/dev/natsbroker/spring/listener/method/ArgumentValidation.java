@@ -48,14 +48,18 @@ final class ArgumentValidation {
                 && arguments.stream().allMatch(each -> ValidAnnotations.groupsOf(each.parameter()) == null)) {
             return null;
         }
-        ArgumentConstraints constraints =
-                hasConstraints && validator != null ? ArgumentConstraints.of(method, arguments, validator) : null;
-        if (validator == null || (hasConstraints && constraints == null)) {
-            log.warn(
-                    "The annotations on the arguments of {} are not checked; add a Bean Validation provider such as Hibernate Validator",
-                    method.getShortLogMessage());
+        if (validator == null) {
+            warnOfNoProvider(method);
+            return null;
         }
-        return validator == null ? null : new ArgumentValidation(method, arguments, kotlin, validator, constraints);
+        ArgumentConstraints constraints = hasConstraints ? ArgumentConstraints.of(method, arguments, validator) : null;
+        return new ArgumentValidation(method, arguments, kotlin, validator, constraints);
+    }
+
+    static void warnOfNoProvider(ListenerMethod method) {
+        log.warn(
+                "The annotations on the arguments of {} are not checked; add a Bean Validation provider such as Hibernate Validator",
+                method.getShortLogMessage());
     }
 
     /** Checks the value of an argument with {@code @Valid}, before it is put into its container. */
