@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.cache.NatsCacheConfiguration;
 import dev.natsbroker.spring.cache.NatsCacheManager;
@@ -66,6 +67,8 @@ class DeclaredTypesTest {
 
     record Person(String name) implements Named {}
 
+    record Code(@JsonValue String text) implements Named {}
+
     static class Results {
         @Subscribe("list")
         List<Payment> list() {
@@ -112,6 +115,28 @@ class DeclaredTypesTest {
             return List.of(new Person("Ada"));
         }
 
+        @Subscribe("nested")
+        Map<String, List<Optional<Payment>>> nested() {
+            return Map.of("a", List.of(Optional.of(new Paid(5))));
+        }
+
+        @Subscribe("keys")
+        Map<Named, Payment> keys() {
+            return Map.of(new Code("a"), new Paid(5));
+        }
+
+        @Subscribe("lower")
+        List<? super String> lowerBound() {
+            return List.<Object>of("a", 1);
+        }
+
+        /** As from a native query, or from JSON that was read without a type. */
+        @Subscribe("cast")
+        @SuppressWarnings("unchecked")
+        List<Long> cast() {
+            return (List<Long>) (List<?>) List.of(1);
+        }
+
         @Subscribe("text")
         Comparable<String> text() {
             return "plain";
@@ -131,6 +156,10 @@ class DeclaredTypesTest {
                 "message    | [PAID]",
                 "messages   | [PAID]",
                 "subclasses | [{\"name\":\"Ada\"}]",
+                "nested     | {\"a\":[PAID]}",
+                "keys       | {\"a\":PAID}",
+                "lower      | [\"a\",1]",
+                "cast       | [1]",
                 "text       | plain"
             })
     void shouldWriteAReply(String subject, String expected) {

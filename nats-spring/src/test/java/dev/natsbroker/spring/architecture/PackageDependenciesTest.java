@@ -123,6 +123,7 @@ class PackageDependenciesTest {
                 "asyncapi",
                 "change",
                 "support.converter.JacksonConverter",
+                "support.converter.WrittenTypes",
                 "support.converter.JsonFirstConverter",
                 "support.converter.ProtobufJsonGuard",
                 "support.converter.CloudEventJson",

@@ -19,6 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class JacksonConverter implements PayloadConverter {
     private final JsonMapper mapper;
     private final boolean knowsKotlin;
+    private final WrittenTypes writtenTypes;
 
     /** A reader has found its deserializer once, which the mapper would look up for each payload. */
     private final Map<Type, ObjectReader> readers = new ConcurrentHashMap<>();
@@ -26,6 +27,7 @@ public final class JacksonConverter implements PayloadConverter {
     /** Creates a converter that reads and writes with {@code mapper}. */
     public JacksonConverter(JsonMapper mapper) {
         this.mapper = mapper;
+        this.writtenTypes = new WrittenTypes(mapper);
         this.knowsKotlin = KotlinDetector.isKotlinPresent()
                 && mapper.registeredModules().stream()
                         .anyMatch(module -> module.getClass().getSimpleName().equals("KotlinModule"));
@@ -81,7 +83,7 @@ public final class JacksonConverter implements PayloadConverter {
     private JavaType typeOf(DeclaredValue declared) {
         Class<?> own = declared.value().getClass();
         try {
-            return mapper.getTypeFactory().constructSpecializedType(mapper.constructType(declared.type()), own);
+            return mapper.getTypeFactory().constructSpecializedType(writtenTypes.of(declared.type()), own);
         } catch (IllegalArgumentException narrower) {
             // The class has fixed an argument that the declaration leaves open, and so knows more.
             return mapper.constructType(own);
