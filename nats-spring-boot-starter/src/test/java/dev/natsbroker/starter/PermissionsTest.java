@@ -177,7 +177,9 @@ class PermissionsTest {
         try (NatsBroker server = server("permissions { publish { deny: '$JS.API.CONSUMER.DELETE.>' } }")) {
             application(Stock.class)
                     .withPropertyValues(
-                            "nats.servers=" + server.clientUri(), "nats.jetstream.key-value-buckets.stock.history=1")
+                            "nats.servers=" + server.clientUri(),
+                            "nats.jetstream.key-value-buckets.stock.history=1",
+                            "nats.jetstream.key-value-buckets.prices.history=1")
                     .run(context -> {
                         Connection connection = context.getBean(Connection.class);
                         var stock = context.getBean(KeyValueOperations.class).bucket("stock", String.class);
@@ -191,13 +193,18 @@ class PermissionsTest {
                         connection.flush(LIMIT);
                         assertThat(connection.getLastError()).isNullOrEmpty();
 
-                        for (int n = 0; n < 3; n++) {
-                            stock.watch(List.of(">"), entry -> {}).close();
+                        var prices = context.getBean(KeyValueOperations.class).bucket("prices", String.class);
+                        for (int n = 0; n < 6; n++) {
+                            (n % 2 == 0 ? stock : prices)
+                                    .watch(List.of(">"), entry -> {})
+                                    .close();
                             connection.flush(LIMIT);
                         }
 
                         await().until(() -> health(context).getDetails().containsKey("denied"));
-                        assertThat(connection.getStatistics().getErrs()).isOne();
+                        assertThat(connection.getStatistics().getErrs())
+                                .as("one for each bucket")
+                                .isEqualTo(2);
                         assertThat(health(context).getDetails()).doesNotContainKey("permissions");
                     });
         }

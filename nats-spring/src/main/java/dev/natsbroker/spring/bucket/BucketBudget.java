@@ -3,7 +3,9 @@ package dev.natsbroker.spring.bucket;
 import io.nats.client.Connection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apiguardian.api.API;
 
 /**
@@ -14,10 +16,12 @@ import org.apiguardian.api.API;
  * @param starts for the first window of a watch or listing
  * @param windows for the further windows of watches and listings, one at a time, because the server chooses their size
  * @param consumers for calls that find a stream at its limit of consumers
+ * @param deniedRemovals how the requests to remove a consumer begin that the user may not send
  * @hidden
  */
 @API(status = API.Status.INTERNAL)
-public record BucketBudget(ByteTurns reads, ByteTurns starts, ByteTurns windows, ConsumerPlaces consumers) {
+public record BucketBudget(
+        ByteTurns reads, ByteTurns starts, ByteTurns windows, ConsumerPlaces consumers, Set<String> deniedRemovals) {
     private static final long READS_SHARE = 12 << 20;
     private static final long STARTS_SHARE = 9 << 20;
 
@@ -33,6 +37,7 @@ public record BucketBudget(ByteTurns reads, ByteTurns starts, ByteTurns windows,
                         new ByteTurns(READS_SHARE + RESERVE, READS_SHARE),
                         new ByteTurns(STARTS_SHARE + RESERVE, STARTS_SHARE),
                         new ByteTurns(1, 1),
-                        new ConsumerPlaces()));
+                        new ConsumerPlaces(),
+                        ConcurrentHashMap.newKeySet()));
     }
 }

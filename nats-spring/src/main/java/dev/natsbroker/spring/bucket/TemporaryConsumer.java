@@ -10,10 +10,13 @@ import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class TemporaryConsumer {
+    private static final Pattern REMOVAL = Pattern.compile("CONSUMER\\.DELETE\\.[^.]+\\.");
+
     private final BucketTarget target;
     private final String name;
     private final ConsumerInfo info;
@@ -106,8 +111,7 @@ public final class TemporaryConsumer {
     private static CompletableFuture<?> requestRemoval(BucketTarget target, String name) {
         Connection connection = target.connection();
         String request = "CONSUMER.DELETE." + target.stream() + ".";
-        String denied = Denials.publishSubjectIn(connection.getLastError());
-        if (connection.getStatus() != Connection.Status.CONNECTED || (denied != null && denied.contains(request))) {
+        if (connection.getStatus() != Connection.Status.CONNECTED || isDenied(connection, request)) {
             return CompletableFuture.completedFuture(false);
         }
         String api = JetStreamApi.options(target.options(), JetStreamOptions.defaultOptions())
@@ -126,5 +130,15 @@ public final class TemporaryConsumer {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    /** The connection knows only its last error, which the denial for another bucket replaces. */
+    private static boolean isDenied(Connection connection, String request) {
+        Set<String> denied = BucketBudget.of(connection).deniedRemovals();
+        Matcher last = REMOVAL.matcher(String.valueOf(Denials.publishSubjectIn(connection.getLastError())));
+        if (last.find()) {
+            denied.add(last.group());
+        }
+        return denied.contains(request);
     }
 }
