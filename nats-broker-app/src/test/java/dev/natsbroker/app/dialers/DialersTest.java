@@ -44,6 +44,8 @@ class DialersTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                // Spring Boot would set up Logback, which is on this class path without being SLF4J's provider.
+                "-Dorg.springframework.boot.logging.LoggingSystem=none",
                 "-Dtest.cells=" + System.getProperty("test.cells", ""),
                 "-cp",
                 System.getProperty("java.class.path"),
