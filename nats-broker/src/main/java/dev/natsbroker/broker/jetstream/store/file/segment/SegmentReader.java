@@ -14,6 +14,9 @@ public final class SegmentReader {
     private static final int WINDOWS = 4;
     private static final int FIRST_READ = 1 << 10;
     private static final int READ_MAX = 128 << 10;
+    /** To read across a gap of this size costs less than a further read. A filter leaves such gaps. */
+    private static final int GAP_MAX = 4 << 10;
+
     /** A window whose buffer has grown larger for a large message is not retained. */
     private static final int KEPT_MAX = 1 << 20;
 
@@ -81,8 +84,11 @@ public final class SegmentReader {
         if (cache != null && cache.find(asset, sequence)) {
             return found(cache.bytes(), cache.at());
         }
-        window = oldest();
-        fill(window, segment, offset, FIRST_READ);
+        window = endingShortlyBefore(segment, offset);
+        int size = window == null ? FIRST_READ : nextSize(window);
+        window = window == null ? oldest() : window;
+        window.used = ++clock;
+        fill(window, segment, offset, size);
         boolean isIntact = findIn(window, segment, offset);
         if (isIntact && cache != null) {
             cache.put(asset, buffer, at);
@@ -128,13 +134,23 @@ public final class SegmentReader {
         return continued;
     }
 
+    private @Nullable Window endingShortlyBefore(Segment segment, int offset) {
+        for (Window window : windows) {
+            if (window.segment == segment
+                    && offset > window.start
+                    && offset - window.start - window.length <= GAP_MAX) {
+                return window;
+            }
+        }
+        return null;
+    }
+
     /** The least recently used window. */
     private Window oldest() {
         Window oldest = windows[0];
         for (Window window : windows) {
             oldest = window.used < oldest.used ? window : oldest;
         }
-        oldest.used = ++clock;
         return oldest;
     }
 
