@@ -9,10 +9,16 @@ import java.util.Properties;
 public final class ProductVersion {
     private static final String RESOURCE = "/dev/natsbroker/broker/broker-version.properties";
 
+    private static final String TEXT = read();
+
     private ProductVersion() {}
 
     /** This product's name and version, e.g. {@code natsbroker 0.1.0}. */
     public static String text() {
+        return TEXT;
+    }
+
+    private static String read() {
         try (InputStream in = ProductVersion.class.getResourceAsStream(RESOURCE)) {
             Properties properties = new Properties();
             properties.load(in);

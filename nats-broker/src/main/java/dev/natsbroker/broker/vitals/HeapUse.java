@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -44,9 +45,14 @@ public final class HeapUse {
                 HeapUse::collectedOfProcess);
     }
 
+    /** Looked up once, and not before it is needed, because that is slow. */
+    private static final class Pools {
+        static final List<MemoryPoolMXBean> ALL = ManagementFactory.getMemoryPoolMXBeans();
+    }
+
     private static long collectedOfProcess() {
         long bytes = 0;
-        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+        for (MemoryPoolMXBean pool : Pools.ALL) {
             MemoryUsage collected = pool.getType() == MemoryType.HEAP ? pool.getCollectionUsage() : null;
             if (collected != null) {
                 // Only the old generation has thresholds. Until it is first collected, it holds what has survived the
