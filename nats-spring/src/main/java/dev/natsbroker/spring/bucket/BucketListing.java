@@ -58,8 +58,8 @@ public final class BucketListing<T> extends ResumingWatch {
             consume(
                     target,
                     stream -> ConsumerConfiguration.builder(selection),
-                    message -> collector.watch(reader.apply(message)),
-                    collector::endOfData);
+                    message -> collector.add(reader.apply(message)),
+                    collector::end);
             return true;
         });
     }

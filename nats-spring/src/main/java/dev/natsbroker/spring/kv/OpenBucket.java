@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
@@ -172,22 +173,38 @@ final class OpenBucket {
                         last -> last.map(KeyValueEntry::new).orElse(null));
     }
 
-    /** Reads the entries of the keys that match, with or without their values. */
-    List<KeyValueEntry> list(List<String> filters, DeliverPolicy policy, boolean headersOnly)
-            throws IOException, InterruptedException {
-        String prefix = readPrefix(target.bucket(), configuration.getMirror());
-        ConsumerConfiguration selection = ConsumerConfiguration.builder()
-                .filterSubjects(filters.stream().map(filter -> prefix + filter).toList())
-                .headersOnly(headersOnly)
-                .deliverPolicy(policy)
-                .build();
+    /** Reads all entries of a key. */
+    List<KeyValueEntry> history(String key) throws IOException, InterruptedException {
+        ConsumerConfiguration selection =
+                select(List.of(key)).deliverPolicy(DeliverPolicy.All).build();
         return BucketListing.read(target, selection, sizes, message -> {
             KeyValueEntry entry = new KeyValueEntry(message);
-            if (!headersOnly) {
-                sizes.returned(entry.getDataLen());
-            }
+            sizes.returned(entry.getDataLen());
             return entry;
         });
+    }
+
+    /** Reads the keys that match and have a value. A {@link KeyValueEntry} would compile a regular expression for each. */
+    List<String> keys(List<String> filters) throws IOException, InterruptedException {
+        ConsumerConfiguration selection = select(filters)
+                .headersOnly(true)
+                .deliverPolicy(DeliverPolicy.LastPerSubject)
+                .build();
+        int keyStart = readPrefix(target.bucket(), configuration.getMirror()).length();
+        List<Optional<String>> keys = BucketListing.read(
+                target,
+                selection,
+                sizes,
+                message -> NatsKeyValueUtil.getOperation(message.getHeaders()) == KeyValueOperation.PUT
+                        ? Optional.of(message.getSubject().substring(keyStart))
+                        : Optional.empty());
+        return keys.stream().flatMap(Optional::stream).toList();
+    }
+
+    private ConsumerConfiguration.Builder select(List<String> filters) {
+        String prefix = readPrefix(target.bucket(), configuration.getMirror());
+        return ConsumerConfiguration.builder()
+                .filterSubjects(filters.stream().map(filter -> prefix + filter).toList());
     }
 
     /** Writes a value unless the key has one. */

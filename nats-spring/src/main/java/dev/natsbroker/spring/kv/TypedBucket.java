@@ -8,7 +8,6 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.support.converter.DeclaredValue;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import io.nats.client.JetStreamApiException;
-import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.KeyValueOperation;
 import io.nats.client.api.KeyValueStatus;
@@ -223,22 +222,14 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
     @Override
     public List<String> keys(String... filters) {
         List<String> wanted = requireFilters(filters.length == 0 ? List.of(">") : Arrays.asList(filters));
-        return template.call(
-                name,
-                "list keys " + wanted,
-                bucket -> bucket.list(wanted, DeliverPolicy.LastPerSubject, true).stream()
-                        .filter(entry -> entry.getOperation() == KeyValueOperation.PUT)
-                        .map(KeyValueEntry::getKey)
-                        .toList());
+        return template.call(name, "list keys " + wanted, bucket -> bucket.keys(wanted));
     }
 
     @Override
     public List<BucketEntry<T>> history(String key) {
         requireKey(key);
-        List<KeyValueEntry> entries = template.call(
-                name,
-                "read the history of key '" + key + "'",
-                bucket -> bucket.list(List.of(key), DeliverPolicy.All, false));
+        List<KeyValueEntry> entries =
+                template.call(name, "read the history of key '" + key + "'", bucket -> bucket.history(key));
         return entries.stream().map(entry -> decode(entry, false)).toList();
     }
 
