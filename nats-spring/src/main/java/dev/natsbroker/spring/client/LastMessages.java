@@ -11,7 +11,6 @@ import io.nats.client.support.NatsJetStreamConstants;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the last message of a subject without blocking, which jnats does not offer. */
@@ -35,7 +34,7 @@ public final class LastMessages {
                         api + "STREAM.MSG.GET." + stream.getName(),
                         MessageGetRequest.lastForSubject(subject).serialize(),
                         timeout);
-        return response.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).thenApply(message -> read(message, stream));
+        return RequestTimeouts.limit(response, timeout).thenApply(message -> read(message, stream));
     }
 
     private static Optional<MessageInfo> read(Message response, StreamConfiguration stream) {

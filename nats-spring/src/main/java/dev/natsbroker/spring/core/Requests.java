@@ -2,6 +2,7 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.AgentTrace;
+import dev.natsbroker.spring.client.RequestTimeouts;
 import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.partition.PartitionedMessage;
 import dev.natsbroker.spring.support.OutboundMessage;
@@ -89,8 +90,7 @@ final class Requests {
             byte[] body,
             Duration timeout,
             Executor continuations) {
-        return send(connection, subject, headers, body, timeout)
-                .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+        return RequestTimeouts.limit(send(connection, subject, headers, body, timeout), timeout)
                 .handleAsync(
                         (reply, failure) -> {
                             if (failure != null) {
