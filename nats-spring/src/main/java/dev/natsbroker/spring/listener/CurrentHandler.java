@@ -25,11 +25,7 @@ public final class CurrentHandler {
 
     /** The handler has returned. */
     public static void leave(@Nullable NatsListenerContainer before) {
-        if (before == null) {
-            OWNER.remove();
-        } else {
-            OWNER.set(before);
-        }
+        OWNER.set(before); // a removal would make the next message create the thread's entry again
     }
 
     /** The clock of the container whose handler the current thread runs; the system's outside of a container. */

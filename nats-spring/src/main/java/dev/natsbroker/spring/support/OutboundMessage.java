@@ -24,7 +24,7 @@ import org.springframework.messaging.MessageHeaders;
  * and are not sent. Nor are the instructions for the server that were {@linkplain CopiedHeaders copied} from a received message.
  *
  * @param body the payload; not copied
- * @param headers the headers, null for none
+ * @param headers the headers, null for none; may be read-only
  * @hidden
  */
 @API(status = API.Status.INTERNAL)
@@ -59,6 +59,10 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
         }
         if (payload.contentType() == null && payload.headers() == null && payload.id() == null) {
             return new OutboundMessage(payload.bytes(), given);
+        }
+        if (subject != null && given == null && content != null && payload.headers() == null && payload.id() == null) {
+            return new OutboundMessage(
+                    payload.bytes(), UsualHeaders.of(DeclaredValue.plain(content), payload, converters.namesClasses()));
         }
         Headers all = new Headers();
         if (given != null) {
