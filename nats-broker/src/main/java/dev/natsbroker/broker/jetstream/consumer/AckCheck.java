@@ -28,12 +28,13 @@ final class AckCheck {
 
     private final ConsumerContext context;
     private final PendingMessages pending;
-    private final RecentDeliveries recent = new RecentDeliveries();
+    private final RecentDeliveries recent;
     private final StoredMessage message = new StoredMessage();
 
     AckCheck(ConsumerContext context) {
         this.context = context;
         this.pending = context.state.pending();
+        this.recent = context.recent;
     }
 
     /** Notes the delivery of a pending message. */
@@ -65,17 +66,30 @@ final class AckCheck {
         if (ack.isHandMade()) {
             return Verdict.OWN;
         }
+        if (pending.isInRun(ack.streamSequence)) {
+            return ofUnnoted(ack);
+        }
         int entry = pending.find(ack.streamSequence);
         if (entry == NONE) {
             return ofUntracked(ack, expectsAnswer);
         }
         if (pending.messageTime(entry) == 0) {
-            if (!context.read(ack.streamSequence, message)) {
-                return Verdict.UNKNOWN;
+            Verdict verdict = ofUnnoted(ack);
+            if (verdict != Verdict.OWN) {
+                return verdict;
             }
-            pending.messageTime(entry, message.timeNanos());
+            pending.messageTime(entry, ack.timeNanos);
         }
         return ownIf(pending.messageTime(entry) == ack.timeNanos && !isOfEarlierConsumer(ack, entry));
+    }
+
+    /** For a pending message whose timestamp no entry has. A copy may be of an earlier stream's message with the same sequence. */
+    private Verdict ofUnnoted(AckReply ack) {
+        long sequence = ack.streamSequence;
+        if (recent.sequenceAt(sequence) == sequence && context.state.kept(sequence) == null) {
+            return ownIf(recent.timeAt(sequence) == ack.timeNanos);
+        }
+        return context.read(sequence, message) ? ownIf(message.timeNanos() == ack.timeNanos) : Verdict.UNKNOWN;
     }
 
     /** Under policy all, an ack from before a reset or a new creation would include messages that its sender has never got. */

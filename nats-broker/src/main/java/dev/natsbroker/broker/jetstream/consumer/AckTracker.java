@@ -15,6 +15,7 @@ import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.text.GoDuration;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /** Processes all kinds of acknowledgements. Owned by the lane. */
 final class AckTracker {
@@ -170,7 +171,7 @@ final class AckTracker {
         if (policy == AckPolicy.EXPLICIT) {
             return acknowledgeOne(sequence, hasSucceeded);
         } else if (!isOwn) {
-            return sequence < firstPending();
+            return sequence < pending.firstSequence();
         } else if (consumerSequence > state.floorConsumer() && sequence > state.floorStream()) {
             acknowledgeAll(sequence, consumerSequence);
             if (hasSucceeded) {
@@ -200,20 +201,31 @@ final class AckTracker {
         boolean answer = true;
         long end = Math.min(to, context.cursor.position() - 1);
         context.misses.acknowledged(from, end);
-        long start = pending.exhaustedCount() > 0 ? from : Math.max(from, firstPending());
-        for (long sequence = start; sequence <= end; sequence++) {
-            if (pending.find(sequence) != PendingMessages.NONE) {
+        long sequence = pending.exhaustedCount() > 0 ? from : Math.max(from, pending.firstSequence());
+        while (sequence <= end) {
+            long count = acknowledgeInRun(sequence, end);
+            if (count == 0 && pending.find(sequence) != PendingMessages.NONE) {
                 answer &= acknowledgeOne(sequence, true);
             }
+            sequence += Math.max(1, count);
         }
         return answer;
     }
 
-    private long firstPending() {
-        return pending.first() == PendingMessages.NONE ? Long.MAX_VALUE : pending.sequence(pending.first());
+    /** Acknowledges the beginning of a range if that needs no entries; returns the number of its messages. */
+    private long acknowledgeInRun(long from, long to) {
+        long count = isOwn && samplePercent == 0 && context.isKeptByLimits() ? state.ackRun(from, to) : 0;
+        if (count > 0) {
+            context.progress.succeeded(count);
+            hasAcked = true;
+        }
+        return count;
     }
 
     private boolean acknowledgeOne(long sequence, boolean hasSucceeded) {
+        if (hasSucceeded && acknowledgeInRun(sequence, sequence) > 0) {
+            return true;
+        }
         int entry = pending.find(sequence);
         if (entry == PendingMessages.NONE) {
             if (isOwn) {
@@ -383,13 +395,15 @@ final class AckTracker {
 
     /** Acknowledges the pending messages up to {@code toSequence} that a purge has removed, unless the consumer has a copy. */
     void purged(long toSequence, MissCause cause) {
-        for (int entry = pending.limit() - 1; entry >= 0; entry--) {
-            if (entry < pending.limit()
-                    && pending.isUsed(entry)
-                    && pending.sequence(entry) <= toSequence
-                    && !context.store.has(pending.sequence(entry))) {
-                dropPurged(entry, cause);
-            }
+        // By sequence, so that the log does not depend on which handles the messages happen to have.
+        long[] purged = IntStream.range(0, pending.limit())
+                .filter(pending::isUsed)
+                .mapToLong(pending::sequence)
+                .filter(sequence -> sequence <= toSequence && !context.store.has(sequence))
+                .sorted()
+                .toArray();
+        for (int i = purged.length - 1; i >= 0; i--) {
+            purgedOne(purged[i], cause);
         }
     }
 

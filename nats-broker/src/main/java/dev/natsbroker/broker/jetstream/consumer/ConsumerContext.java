@@ -51,6 +51,7 @@ final class ConsumerContext {
     final ProgressTracker progress;
     final Misses misses;
     final WithheldMessages withheld = new WithheldMessages();
+    final RecentDeliveries recent = new RecentDeliveries();
     final WithheldLimit withheldLimit;
     final ConsumerHeap heap;
 

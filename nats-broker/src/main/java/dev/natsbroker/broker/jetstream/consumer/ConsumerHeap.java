@@ -35,26 +35,41 @@ final class ConsumerHeap {
     /** Whether one more message may be pending; reports it if not. */
     boolean admitsPending() {
         PendingMessages pending = context.state.pending();
-        if (!pending.isAtCapacity() || pending.capacity() < PENDING_MIN) {
+        boolean inRuns = pending.hasRuns();
+        if (inRuns ? pending.roomInRuns() > 0 : !pending.isAtCapacity() || pending.capacity() < PENDING_MIN) {
             return true;
         }
         countPending();
         return admits(ofPending, ofPending.held(), "delivers no new messages: ", "its unacknowledged messages");
     }
 
+    /** How many of the wanted messages may be pending in runs. They count like entries, which they can become at any time. */
+    int roomInRuns(int wanted) {
+        PendingMessages pending = context.state.pending();
+        if (wanted <= pending.roomInRuns()) {
+            return wanted;
+        }
+        countPending();
+        return ofPending.admits((pending.runCapacity() + 2L * wanted) * PENDING_BYTES) ? wanted : pending.roomInRuns();
+    }
+
     void countPending() {
-        ofPending.set(context.isOpen ? context.state.pending().capacity() * PENDING_BYTES : 0);
+        PendingMessages pending = context.state.pending();
+        ofPending.set(context.isOpen ? ((long) pending.capacity() + pending.runCapacity()) * PENDING_BYTES : 0);
         if (!context.isOpen) {
             context.timers.cancel(shrinkTimer);
             shrinkTimer = null;
-        } else if (shrinkTimer == null && context.state.pending().canShrink()) {
+        } else if (shrinkTimer == null && pending.canShrink()) {
             shrinkTimer = context.timers.after(SHRINK_NANOS, this::shrink);
         }
     }
 
     private void shrink() {
         shrinkTimer = null;
-        context.state.pending().shrink();
+        if (context.state.pending().canShrink()) {
+            context.state.pending().shrink();
+            context.recent.shrink();
+        }
         countPending();
     }
 

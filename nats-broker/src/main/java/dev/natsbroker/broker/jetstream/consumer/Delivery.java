@@ -50,6 +50,7 @@ final class Delivery {
     private final PushDelivery push;
     private final AckCheck check;
     private final DeliveryWriter writer;
+    private final RunDelivery runs;
     private final DeniedMessages denied;
     private final RateLimit rateLimit = new RateLimit();
     private final ReplayDelay replayDelay;
@@ -91,6 +92,7 @@ final class Delivery {
         this.check = check;
         this.denied = denied;
         this.writer = new DeliveryWriter(context, ackScope);
+        this.runs = new RunDelivery(context, extensions, pendingCount, requests, writer);
         this.replayDelay = new ReplayDelay(context);
         this.onPaced = onPaced;
         this.replayTimer = new ResettableTimer(context.timers, context.clock, onPaced);
@@ -258,9 +260,15 @@ final class Delivery {
         noteFullLinks(request);
         if (outcome == Outcome.RECEIVED) {
             budget -= isPacked && size <= SMALL_BYTES ? 1 : PACKED_PER_SINGLE;
+            // After a gap, as a filter leaves it, the next message would mostly be read in vain.
+            boolean mayLeadRun =
+                    isPacked && entry == PendingMessages.NONE && message.sequence() == state.deliveredStream() + 1;
             delivered();
-            requests.served(request, size, nowNanos);
+            requests.served(request, 1, size, nowNanos);
             afterDelivery();
+            if (mayLeadRun) {
+                deliverRun(request, size);
+            }
         } else if (outcome == Outcome.DENIED) {
             deniedTo(request);
             if (!context.keepsDenied()) {
@@ -273,6 +281,14 @@ final class Delivery {
             }
         }
         return null;
+    }
+
+    private void deliverRun(PullRequest request, long sizeOfFirst) {
+        int most = sizeOfFirst <= SMALL_BYTES ? budget : budget / PACKED_PER_SINGLE;
+        int count = runs.deliver(request, message, most, nowNanos, epochNanos);
+        if (count > 0) {
+            budget -= runs.bytes() / count <= SMALL_BYTES ? count : count * PACKED_PER_SINGLE;
+        }
     }
 
     private @Nullable End push() {
@@ -511,7 +527,11 @@ final class Delivery {
             context.withheldLimit.sent(message.sequence());
             // Without an entry, the message would take the ack floor past withheld ones.
             state.deliver(message.sequence(), epochNanos, context.isAcked() || pending.pendingCount() > 0);
-            entry = pending.find(message.sequence());
+            if (pending.isInRun(message.sequence())) {
+                context.recent.add(message.sequence(), message.timeNanos());
+            } else {
+                entry = pending.find(message.sequence());
+            }
             KeyOrder order = extensions.order();
             if (order != null) {
                 order.delivered(entry);

@@ -137,6 +137,23 @@ final class DeliveryWriter {
         return pack != null && pack.add(delivery, numbers, size);
     }
 
+    /**
+     * Adds a new message as it is stored to the open pack of {@code request}. Returns its size, as {@link #prepare} does; 0 if it does not fit.
+     *
+     * @param sizeMax what the request has left
+     */
+    long packNext(PullRequest request, StoredMessage message, long consumerSequence, long pending, long sizeMax) {
+        numbers.set(1, message.sequence(), consumerSequence, message.timeNanos(), pending);
+        long stored = (long) message.subjectLength() + message.headersLength() + message.payloadLength();
+        long size = stored + ackPrefix.length + numbers.length();
+        boolean isAdded = size <= sizeMax
+                && PackWriter.isWorthPacking(stored, request.asked.packBytes)
+                && pack != null
+                && pack.isOpenFor(request.reply)
+                && pack.add(viewOf(message), numbers, size);
+        return isAdded ? size : 0;
+    }
+
     private Message viewOf(StoredMessage message) {
         if (stored == null) {
             stored = new Message();

@@ -173,6 +173,11 @@ final class KeyOrder {
         return lacksKey;
     }
 
+    /** False for a consumer that only has dead letters or withheld messages. */
+    boolean hasKeys() {
+        return rules.length > 0;
+    }
+
     private void clear() {
         keys.clear();
         nodes.clear();

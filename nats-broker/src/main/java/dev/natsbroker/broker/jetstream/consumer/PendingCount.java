@@ -98,9 +98,11 @@ final class PendingCount {
 
     /** A message was delivered for the first time. */
     void delivered() {
-        if (count > 0) {
-            count--;
-        }
+        delivered(1);
+    }
+
+    void delivered(int messages) {
+        count = Math.max(0, count - messages);
     }
 
     /** Accounts for a matching message that is being removed from the stream, or has been. */

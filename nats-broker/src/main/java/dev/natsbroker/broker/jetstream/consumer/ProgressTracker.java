@@ -139,23 +139,26 @@ final class ProgressTracker {
     }
 
     void succeeded() {
-        ended(0);
+        succeeded(1);
+    }
+
+    /** The same for several messages. */
+    void succeeded(long count) {
+        endedCount += count;
+        outcomes = count < Long.SIZE ? outcomes << count : 0;
+        outcomeCount = (int) Math.min(Long.SIZE, outcomeCount + count);
         failuresInRow = 0;
     }
 
     /** A message was terminated, or has used all its deliveries. */
     void failed() {
-        ended(1);
+        endedCount++;
+        outcomes = outcomes << 1 | 1;
+        outcomeCount = Math.min(Long.SIZE, outcomeCount + 1);
         failedAt = clock.nanoTime();
         if (failuresInRow++ == 0) {
             failsSince = failedAt;
         }
-    }
-
-    private void ended(int outcome) {
-        endedCount++;
-        outcomes = outcomes << 1 | outcome;
-        outcomeCount = Math.min(Long.SIZE, outcomeCount + 1);
     }
 
     ConsumerProgress figures(

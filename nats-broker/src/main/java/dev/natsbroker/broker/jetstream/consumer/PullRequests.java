@@ -257,21 +257,29 @@ final class PullRequests {
         return request.asked.maxBytes <= 0 || size <= request.bytesLeft;
     }
 
-    /** Charges a delivered message of {@code size} bytes to the request. */
-    void served(PullRequest request, long size, long nowNanos) {
+    /** The number of further messages that the request that was served last would get in a row. */
+    long restOfTurn(PullRequest request) {
+        if (ring.size() == 1 && ring.head() == request) {
+            return request.messagesLeft;
+        }
+        return current == request ? Math.min(request.messagesLeft, turns.left()) : 0;
+    }
+
+    /** Charges delivered messages with {@code size} bytes in all to the request. */
+    void served(PullRequest request, int messages, long size, long nowNanos) {
         lastActiveNanos = nowNanos;
         if (request.asked.maxBytes > 0) {
             request.bytesLeft -= size;
             if (request.bytesLeft == 0) {
-                request.messagesLeft = 1;
+                request.messagesLeft = messages;
             }
         }
         if (current != null && current != request) {
             turns.end(); // its request has ended, or was passed over
         }
         current = null;
-        request.delivered++;
-        request.messagesLeft--;
+        request.delivered += messages;
+        request.messagesLeft -= messages;
         if (request.messagesLeft <= 0) {
             ring.remove(request);
             turns.end();
@@ -281,7 +289,7 @@ final class PullRequests {
             return;
         }
         request.heartbeatNanos = nowNanos + request.asked.heartbeatNanos;
-        if (turns.countMessage()) {
+        if (turns.count(messages)) {
             turns.end();
             requeue(request);
         } else {

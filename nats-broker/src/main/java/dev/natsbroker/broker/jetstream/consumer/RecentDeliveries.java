@@ -3,15 +3,32 @@ package dev.natsbroker.broker.jetstream.consumer;
 /** The timestamps of the messages that a consumer has delivered last. A sequence has one slot, which a later one takes over. Owned by the lane. */
 final class RecentDeliveries {
     private static final int SLOTS_MIN = 16;
-    private static final int SLOTS_MAX = 1_024;
+    private static final int SLOTS_USUAL = 1_024;
+    private static final int SLOTS_MAX = 1 << 16;
     private static final long[] NONE = {0};
 
     private long[] sequences = NONE;
     private long[] times = NONE;
     private int room;
+    private int wanted = SLOTS_USUAL;
+
+    /** Lets it grow for so many pending messages, because those in runs have no other note. */
+    void expect(int pending) {
+        wanted = Math.max(wanted, Math.min(pending, SLOTS_MAX));
+    }
+
+    /** Forgets all deliveries if it has grown beyond its usual size. */
+    void shrink() {
+        wanted = SLOTS_USUAL;
+        if (sequences.length > SLOTS_USUAL) {
+            sequences = NONE;
+            times = NONE;
+            room = 0;
+        }
+    }
 
     void add(long sequence, long timeNanos) {
-        if (room == 0 && sequences.length < SLOTS_MAX) {
+        if (room == 0 && sequences.length < wanted) {
             grow();
         }
         room = Math.max(0, room - 1);

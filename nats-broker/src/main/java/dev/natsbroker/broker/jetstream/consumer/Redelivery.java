@@ -159,6 +159,8 @@ final class Redelivery {
 
     /** Called when a pending or exhausted message was removed from the stream. */
     void gone(int entry) {
+        pending.convertRuns(); // later, that could reuse the handle, which a caller that is reading the message still
+        // has
         if (entry >= pending.limit() || !pending.isUsed(entry)) {
             return; // it was damaged, and the read has removed it
         }

@@ -15,9 +15,15 @@ final class Turns {
         turnsLeft = requests;
     }
 
-    /** Counts a message of the current turn; returns whether it was the last. */
-    boolean countMessage() {
-        return ++served >= (turnsLeft > 0 ? share : 1);
+    /** Counts messages of the current turn; returns whether they were the last. */
+    boolean count(int messages) {
+        served += messages;
+        return left() <= 0;
+    }
+
+    /** The rest of the current turn. */
+    long left() {
+        return (turnsLeft > 0 ? share : 1) - served;
     }
 
     /** Ends the current turn. */

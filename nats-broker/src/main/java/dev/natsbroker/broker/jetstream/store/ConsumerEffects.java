@@ -125,6 +125,17 @@ final class ConsumerEffects {
         }
     }
 
+    /** The same for each of {@code count} consecutive sequences. */
+    void run(int kind, long first, long count, boolean mayFall) {
+        long end = first + count;
+        for (long next = first; next < end; ) {
+            run(kind, next++, mayFall);
+            long more = Math.min(end - next, RUN_MAX - runCount);
+            runCount += more;
+            next += more;
+        }
+    }
+
     void record(int kind, long sequence) {
         begin(kind);
         putVarint(sequence);

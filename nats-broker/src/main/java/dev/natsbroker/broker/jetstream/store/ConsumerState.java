@@ -64,8 +64,7 @@ public final class ConsumerState implements DurableState {
 
     /** The stream sequence up to which nothing will be redelivered: every message is acknowledged or exhausted. */
     public long settledStream() {
-        int first = pending.first();
-        return first == PendingMessages.NONE ? deliveredStream : Math.max(floorStream, pending.sequence(first) - 1);
+        return pending.pendingCount() == 0 ? deliveredStream : Math.max(floorStream, pending.firstSequence() - 1);
     }
 
     /** Up to this sequence only the last message of each subject is delivered; 0 if that does not apply. */
@@ -176,7 +175,36 @@ public final class ConsumerState implements DurableState {
     public void deliver(long sequence, long time, boolean isAcked) {
         effects.time(time);
         effects.run(isAcked ? DELIVERED : DONE, sequence, false);
-        applyDelivered(sequence, time, isAcked);
+        applyDelivered(sequence, 1, time, isAcked);
+    }
+
+    /** The same for up to 65,536 consecutive messages that are to be acknowledged, without an entry for each. */
+    public void deliverRun(long first, int count, long time) {
+        effects.time(time);
+        effects.run(DELIVERED, first, count, false);
+        applyDelivered(first, count, time, true);
+    }
+
+    /**
+     * Acknowledges the messages from {@code from} up to {@code to}, or to the end of their run if that comes first.
+     *
+     * @return their number; 0 if the first one is in no run, or must be acknowledged by its entry
+     */
+    public long ackRun(long from, long to) {
+        long count = countInRun(from, to);
+        if (count > 0) {
+            effects.run(ACKED, from, count, pending.exhaustedCount() == 0);
+            applyAckedRun(from, count);
+        }
+        return count;
+    }
+
+    private long countInRun(long from, long to) {
+        int run = pending.runs.find(from);
+        if (run == PendingRuns.NONE || (from > pending.runs.first(run) && !pending.runs.hasRoomFor(0))) {
+            return 0;
+        }
+        return Math.min(to, pending.runs.last(run)) - from + 1;
     }
 
     /** Records the redelivery of a pending message. */
@@ -291,16 +319,8 @@ public final class ConsumerState implements DurableState {
         long sequence = in.read();
         switch (kind) {
             case START -> applyStart(sequence, in.read());
-            case DELIVERED, DONE -> {
-                for (long next = sequence, count = runLength(sequence, in.read()); count > 0; next++, count--) {
-                    applyDelivered(next, time, kind == DELIVERED);
-                }
-            }
-            case ACKED -> {
-                for (long next = sequence, count = runLength(sequence, in.read()); count > 0; next++, count--) {
-                    applyAcked(entryOf(next));
-                }
-            }
+            case DELIVERED, DONE -> applyDelivered(sequence, runLength(sequence, in.read()), time, kind == DELIVERED);
+            case ACKED -> applyAcked(sequence, sequence + runLength(sequence, in.read()) - 1);
             case ACKED_ALL -> applyAckedAll(sequence, in.read());
             case AGAIN -> applyAgain(pendingEntryOf(sequence), time);
             case ConsumerEffects.DELAYED -> pending.delay(pendingEntryOf(sequence), in.readLong());
@@ -324,11 +344,11 @@ public final class ConsumerState implements DurableState {
         }
     }
 
-    private static long runLength(long sequence, long count) {
-        if (count > ConsumerEffects.RUN_MAX || sequence + count < 0) {
+    private static int runLength(long sequence, long count) {
+        if (count < 1 || count > ConsumerEffects.RUN_MAX || sequence + count < 0) {
             throw new IllegalArgumentException("A run of " + count + " at " + sequence);
         }
-        return count;
+        return (int) count;
     }
 
     private int entryOf(long sequence) {
@@ -361,19 +381,20 @@ public final class ConsumerState implements DurableState {
         lastAckNanos = 0;
     }
 
-    private void applyDelivered(long sequence, long time, boolean isAcked) {
+    private void applyDelivered(long sequence, int count, long time, boolean isAcked) {
         if (sequence <= deliveredStream) {
             throw new IllegalArgumentException(
                     "Message " + sequence + " is delivered for the first time after " + deliveredStream);
         }
-        deliveredConsumer++;
-        deliveredStream = sequence;
-        lastDeliveryNanos = time;
         if (isAcked) {
-            pending.add(sequence, deliveredConsumer, time, 1);
-        } else {
+            pending.addDelivered(sequence, count, deliveredConsumer + 1, time);
+        }
+        deliveredConsumer += count;
+        deliveredStream = sequence + count - 1;
+        lastDeliveryNanos = time;
+        if (!isAcked) {
             floorConsumer = deliveredConsumer;
-            floorStream = sequence;
+            floorStream = deliveredStream;
         }
     }
 
@@ -421,10 +442,39 @@ public final class ConsumerState implements DurableState {
         pending.redeliver(entry, time);
     }
 
+    private void applyAcked(long from, long to) {
+        for (long sequence = from; sequence <= to; ) {
+            long count = countInRun(sequence, to);
+            if (count > 0) {
+                applyAckedRun(sequence, count);
+                sequence += count;
+            } else {
+                applyAcked(entryOf(sequence++));
+            }
+        }
+    }
+
     private void applyAcked(int entry) {
-        boolean wasFirst = entry == pending.first();
-        boolean followsExhausted = pending.exhaustedCount() > 0 && pending.consumerSequence(entry) > floorConsumer + 1;
+        boolean wasFirst = pending.isPending(entry) && pending.sequence(entry) == pending.firstSequence();
+        boolean followsExhausted = followsExhausted(pending.consumerSequence(entry));
         remove(entry);
+        afterAck(wasFirst, followsExhausted);
+    }
+
+    /** A run has no gap in its consumer sequences, so its first message decides for all. */
+    private void applyAckedRun(long from, long count) {
+        int run = pending.runs.find(from);
+        boolean wasFirst = from == pending.firstSequence();
+        boolean followsExhausted = followsExhausted(pending.runs.consumerSequence(run, from));
+        pending.runs.remove(run, from, from + count - 1);
+        afterAck(wasFirst, followsExhausted);
+    }
+
+    private boolean followsExhausted(long consumerSequence) {
+        return pending.exhaustedCount() > 0 && consumerSequence > floorConsumer + 1;
+    }
+
+    private void afterAck(boolean wasFirst, boolean followsExhausted) {
         // As in nats-server, the floor passes exhausted messages only when nothing is pending.
         boolean moves =
                 pending.pendingCount() == 0 ? wasFirst || pending.exhaustedCount() == 0 : wasFirst && !followsExhausted;
@@ -435,13 +485,12 @@ public final class ConsumerState implements DurableState {
 
     /** The floor is below the first pending message, or equals the delivered sequence. */
     private void moveFloor() {
-        int first = pending.first();
-        if (first == PendingMessages.NONE) {
+        if (pending.pendingCount() == 0) {
             floorConsumer = deliveredConsumer;
             floorStream = deliveredStream;
         } else {
-            floorConsumer = Math.max(floorConsumer, pending.consumerSequence(first) - 1);
-            floorStream = Math.max(floorStream, pending.sequence(first) - 1);
+            floorConsumer = Math.max(floorConsumer, pending.firstConsumerSequence() - 1);
+            floorStream = Math.max(floorStream, pending.firstSequence() - 1);
         }
     }
 

@@ -15,6 +15,9 @@ import java.util.Comparator;
  *   <li>the FIFO <em>queue</em> of messages to be redelivered;
  *   <li>no list: it is delayed until {@link #due}, {@linkplain #isDeferred deferred} or {@linkplain #isDead dead}.
  * </ul>
+ *
+ * <p>The youngest pending messages may be in {@link PendingRuns} instead, which follow all entries in sequence and in time. A method that needs
+ * the entry of such a message first turns its run, and the earlier runs, into entries. That can reuse the handle of a removed entry.
  */
 public final class PendingMessages {
     /** No entry. */
@@ -45,6 +48,8 @@ public final class PendingMessages {
 
     /** By hash of the sequence: entry + 1, 0 for free. Twice as long as the arrays of the entries. */
     private int[] slots;
+
+    final PendingRuns runs = new PendingRuns();
 
     private int limit;
     private int firstFree = NONE;
@@ -103,7 +108,7 @@ public final class PendingMessages {
 
     /** The number of pending messages, including deferred and dead ones. */
     public int pendingCount() {
-        return pending;
+        return pending + runs.messages();
     }
 
     /** The number of exhausted messages. */
@@ -123,6 +128,9 @@ public final class PendingMessages {
 
     /** The entry of a stream sequence, or {@link #NONE}. */
     public int find(long sequence) {
+        for (int run = runs.find(sequence); run != PendingRuns.NONE; run--) {
+            convertOldestRun();
+        }
         if (size == 0) {
             return NONE;
         }
@@ -143,6 +151,16 @@ public final class PendingMessages {
                 return entry;
             }
         }
+    }
+
+    /** Whether any message is pending without an entry. */
+    public boolean hasRuns() {
+        return !runs.isEmpty();
+    }
+
+    /** Whether a message is pending without an entry. */
+    public boolean isInRun(long sequence) {
+        return runs.find(sequence) != PendingRuns.NONE;
     }
 
     /** Whether an entry is pending; an exhausted one is not. */
@@ -197,16 +215,36 @@ public final class PendingMessages {
 
     /** The pending message with the lowest stream sequence, or {@link #NONE}. */
     public int first() {
+        if (orderHead == NONE) {
+            convertOldestRun();
+        }
         return orderHead;
+    }
+
+    /** The sequence of {@link #first}, or {@link Long#MAX_VALUE}. It needs no entry. */
+    public long firstSequence() {
+        if (orderHead != NONE) {
+            return sequences[orderHead];
+        }
+        return runs.isEmpty() ? Long.MAX_VALUE : runs.first(0);
+    }
+
+    /** Its consumer sequence; a message must be pending. */
+    long firstConsumerSequence() {
+        return orderHead == NONE ? runs.consumerSequence(0, runs.first(0)) : consumerSequences[orderHead];
     }
 
     /** The pending message after another one, or {@link #NONE}. */
     public int next(int entry) {
+        if (entry == orderTail) {
+            convertOldestRun();
+        }
         return orderNext[entry];
     }
 
     /** One more than the highest entry: for loops over all, together with {@link #isUsed}. */
     public int limit() {
+        convertRuns();
         return limit;
     }
 
@@ -227,6 +265,9 @@ public final class PendingMessages {
 
     /** The longest-waiting pending message with {@code list + 1} deliveries, or {@link #NONE}. */
     public int waitHead(int list) {
+        if (list == 0 && heads[QUEUE + 1] == NONE) {
+            convertOldestRun();
+        }
         return heads[list + 1];
     }
 
@@ -235,6 +276,7 @@ public final class PendingMessages {
         if (count == waitLists()) {
             return;
         }
+        convertRuns();
         int[] waiting = new int[pending];
         int found = 0;
         for (int entry = orderHead; entry != NONE; entry = orderNext[entry]) {
@@ -265,9 +307,45 @@ public final class PendingMessages {
         displace(entry);
     }
 
+    /** Gives each pending message an entry. */
+    public void convertRuns() {
+        while (!runs.isEmpty()) {
+            convertOldestRun();
+        }
+    }
+
+    private void convertOldestRun() {
+        if (runs.isEmpty()) {
+            return;
+        }
+        long first = runs.first(0);
+        long last = runs.last(0);
+        for (long sequence = first; sequence <= last; sequence++) {
+            addEntry(sequence, runs.consumerSequence(0, sequence), runs.time(0), 1);
+        }
+        runs.remove(0, first, last);
+    }
+
     // The following methods change the persistent state; only ConsumerState and its snapshots call them.
 
+    /** Adds the first deliveries of consecutive messages. A lone one gets an entry, unless that would end the runs before it. */
+    void addDelivered(long first, int count, long consumerSequence, long time) {
+        if (count == 1 && runs.isEmpty()) {
+            addEntry(first, consumerSequence, time, 1);
+            return;
+        }
+        while (!runs.hasRoomFor(count)) {
+            convertOldestRun();
+        }
+        runs.add(first, count, consumerSequence, time);
+    }
+
     int add(long sequence, long consumerSequence, long time, int deliveryCount) {
+        convertRuns();
+        return addEntry(sequence, consumerSequence, time, deliveryCount);
+    }
+
+    private int addEntry(long sequence, long consumerSequence, long time, int deliveryCount) {
         if (size == sequences.length) {
             grow();
         }
@@ -296,6 +374,7 @@ public final class PendingMessages {
     }
 
     void redeliver(int entry, long time) {
+        convertRuns(); // they are older, and the wait lists are ordered by time
         displace(entry);
         if (deliveries[entry]++ == 1) {
             redelivered++;
@@ -306,6 +385,7 @@ public final class PendingMessages {
     }
 
     void progress(int entry, long time) {
+        convertRuns();
         times[entry] = time;
         // A message that is already due for redelivery remains so.
         if (places[entry] != QUEUE && (dues[entry] == 0 || dues[entry] > time)) {
@@ -328,6 +408,7 @@ public final class PendingMessages {
 
     /** Shifts all times by {@code movedNanos}, capped at {@code latest}; the order of the wait lists is preserved. */
     void clockSet(long movedNanos, long latest) {
+        convertRuns();
         for (int entry = orderHead; entry != NONE; entry = orderNext[entry]) {
             long time = Math.min(times[entry] + movedNanos, latest);
             if (dues[entry] != 0) {
@@ -359,7 +440,7 @@ public final class PendingMessages {
         firstFree = entry;
         size--;
         if (size == 0) {
-            clear();
+            clearEntries();
         }
     }
 
@@ -372,6 +453,11 @@ public final class PendingMessages {
     }
 
     void clear() {
+        runs.clear();
+        clearEntries();
+    }
+
+    private void clearEntries() {
         if (sequences.length > KEPT_CAPACITY_MAX) {
             release();
         } else if (size > 0) { // otherwise the removals have zeroed both
@@ -496,19 +582,30 @@ public final class PendingMessages {
 
     /** Whether it is empty, and has more than its first capacity. */
     public boolean canShrink() {
-        return size == 0 && sequences.length > FIRST_CAPACITY;
+        return size == 0 && runs.isEmpty() && (sequences.length > FIRST_CAPACITY || runs.capacity() > 0);
     }
 
     /** Frees its arrays if it {@link #canShrink}. */
     public void shrink() {
         if (canShrink()) {
             release();
+            runs.shrink();
         }
     }
 
     /** The number of entries for which it has allocated. */
     public int capacity() {
         return sequences.length;
+    }
+
+    /** The number of entries that its runs may come to need. */
+    public int runCapacity() {
+        return runs.capacity();
+    }
+
+    /** The number of further messages that its runs can have within that capacity. */
+    public int roomInRuns() {
+        return runs.capacity() - runs.messages();
     }
 
     /** Whether the next entry doubles the capacity. */

@@ -90,6 +90,12 @@ public interface ReadableStore {
     boolean read(long sequence, StoredMessage into);
 
     /**
+     * Like {@link #read}, but only for an intact, uncompressed message that is in memory, as those are that follow the last one read. It changes
+     * nothing, and cannot fail.
+     */
+    boolean readBuffered(long sequence, StoredMessage into);
+
+    /**
      * Like {@link #read}, for a caller that needs only the sequence and subject, which are known even if the message is damaged. The view is
      * valid until the store changes.
      */

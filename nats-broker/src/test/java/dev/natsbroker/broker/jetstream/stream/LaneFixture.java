@@ -155,6 +155,12 @@ public final class LaneFixture implements AutoCloseable {
 
     /** Publishes as a client would. */
     public void publish(String subject, @Nullable String reply, String headers, String payload) {
+        post(subject, reply, headers, payload);
+        drain();
+    }
+
+    /** The same without waiting. Within {@link #run}, all messages reach the stream together. */
+    public void post(String subject, @Nullable String reply, String headers, String payload) {
         OutboundMessage message = new OutboundMessage();
         message.to(bytes(subject));
         if (reply != null) {
@@ -163,7 +169,6 @@ public final class LaneFixture implements AutoCloseable {
         message.body(bytes(headers), bytes(payload));
         clientRouter.publish(message.view(), clientRouter.cacheOf(account), MessageSource.SYSTEM);
         clientRouter.batch().flush();
-        drain();
     }
 
     /** Delivers as a consumer would: to a subject, showing another one. */
@@ -187,7 +192,7 @@ public final class LaneFixture implements AutoCloseable {
     }
 
     /** Subscribes as a client would; the subscription can be ended by {@link #unsubscribe}. */
-    public Subscription subscribe(String subject, @Nullable String queue, Inbox inbox) {
+    public Subscription subscribe(String subject, @Nullable String queue, MessageSink inbox) {
         Subscription subscription =
                 new Subscription(inbox, bytes(subject), queue == null ? null : bytes(queue), bytes("1"));
         account.interest().add(subscription);

@@ -307,6 +307,11 @@ public final class FileStreamStore implements StreamStore {
     }
 
     @Override
+    public boolean readBuffered(long sequence, StoredMessage into) {
+        return messages.reading().readBuffered(sequence, into);
+    }
+
+    @Override
     public boolean readSubject(long sequence, StoredMessage into) {
         used = true;
         return messages.reading().readSubject(sequence, into);

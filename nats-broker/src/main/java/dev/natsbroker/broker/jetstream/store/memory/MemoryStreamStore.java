@@ -276,6 +276,11 @@ public final class MemoryStreamStore implements StreamStore {
     }
 
     @Override
+    public boolean readBuffered(long sequence, StoredMessage into) {
+        return read(sequence, into);
+    }
+
+    @Override
     public long nextMatching(SubjectFilter filter, long fromSequence) {
         return messages() == 0 || fromSequence > last ? 0 : search.next(filter, Math.max(fromSequence, first), last);
     }

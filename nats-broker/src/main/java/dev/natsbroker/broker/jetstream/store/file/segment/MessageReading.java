@@ -84,6 +84,17 @@ public final class MessageReading {
         return false;
     }
 
+    /** Reads a message if that needs no file, and nothing is unusual about its record. */
+    public boolean readBuffered(long sequence, StoredMessage into) {
+        Segment segment = segments.live(sequence);
+        SegmentIndex index = segment == null ? null : segment.index;
+        return segment != null
+                && index != null
+                && reader.findBuffered(segment, index.offsets[(int) (sequence - segment.first)])
+                && !RecordCodec.isCompressed(reader.buffer, reader.at)
+                && show(sequence, into);
+    }
+
     /** Reads the subject of a message, from the index. */
     public boolean readSubject(long sequence, StoredMessage into) {
         Segment segment = segments.live(sequence);

@@ -71,11 +71,8 @@ public final class SegmentReader {
      * @return false if it is damaged
      */
     boolean find(Segment segment, int offset, long sequence) throws IOException {
-        if (segment == segments.newest() && offset >= tail.offset) {
-            return found(tail.buffer, offset - tail.offset);
-        }
-        if (recent.holds(segment, offset, RecordCodec.HEADER)) {
-            return found(recent.buffer, offset - recent.start);
+        if (findWritten(segment, offset)) {
+            return true;
         }
         Window window = windowAt(segment, offset);
         if (window != null) {
@@ -94,6 +91,26 @@ public final class SegmentReader {
             cache.put(asset, buffer, at);
         }
         return isIntact;
+    }
+
+    /** Like {@link #find}, but false also if the record is not completely in a buffer. */
+    boolean findBuffered(Segment segment, int offset) {
+        if (findWritten(segment, offset)) {
+            return true;
+        }
+        for (Window window : windows) {
+            if (window.holds(segment, offset, RecordCodec.HEADER)) {
+                return found(window.buffer, offset - window.start) && codec.isIntact(buffer, at, window.length);
+            }
+        }
+        return false;
+    }
+
+    private boolean findWritten(Segment segment, int offset) {
+        if (segment == segments.newest() && offset >= tail.offset) {
+            return found(tail.buffer, offset - tail.offset);
+        }
+        return recent.holds(segment, offset, RecordCodec.HEADER) && found(recent.buffer, offset - recent.start);
     }
 
     private boolean found(byte[] bytes, int start) {
