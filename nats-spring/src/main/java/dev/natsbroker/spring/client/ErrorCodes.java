@@ -35,6 +35,7 @@ public final class ErrorCodes {
     public static final int WORK_QUEUE_OVERLAP = 10100;
     public static final int STREAM_OFFLINE = 10118;
     public static final int NO_LIMITS = 10120;
+    public static final int MAX_ACK_PENDING_EXCEEDED = 10121;
     /** An earlier attempt with this message id is still being replicated. */
     public static final int DUPLICATE_IN_PROCESS = 10158;
     /** The expected sequence cannot be checked while an earlier message is being replicated. */

@@ -19,9 +19,19 @@ public final class ListenerCounters {
         received.increment();
     }
 
+    /** The same for several. */
+    public void countReceived(int messages) {
+        received.add(messages);
+    }
+
     /** The handler succeeded; the message is no longer in flight. */
     public void countProcessed() {
         processed.increment();
+    }
+
+    /** The same for several. */
+    public void countProcessed(int messages) {
+        processed.add(messages);
     }
 
     /** The handler failed; the message is no longer in flight. */

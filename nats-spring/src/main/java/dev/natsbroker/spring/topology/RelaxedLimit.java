@@ -25,6 +25,11 @@ public enum RelaxedLimit {
         this.relaxed = relaxed;
     }
 
+    /** The value while it is relaxed. */
+    public long relaxed() {
+        return relaxed;
+    }
+
     /** The configuration with the proper values of all limits. */
     public static ConsumerConfiguration restoreAll(ConsumerConfiguration consumer) {
         return MAX_DELIVER.restore(MAX_ACK_PENDING.restore(consumer));

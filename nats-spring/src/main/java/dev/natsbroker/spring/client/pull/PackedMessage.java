@@ -8,6 +8,8 @@ import io.nats.client.impl.AckType;
 import io.nats.client.impl.NatsJetStreamMetaData;
 import io.nats.client.impl.NatsMessage;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,7 @@ public final class PackedMessage extends NatsMessage {
         this.sid = origin.sid();
     }
 
-    /** The stream sequence of any delivery; that of a packed one needs no parsing, like the next two. */
+    /** The stream sequence of any delivery; that of a packed one needs no parsing, like the next three. */
     public static long streamSequenceOf(Message message) {
         return message instanceof PackedMessage packed
                 ? packed.numbers.streamSequence()
@@ -57,6 +59,13 @@ public final class PackedMessage extends NatsMessage {
         return message instanceof PackedMessage packed
                 ? packed.numbers.deliveries()
                 : message.metaData().deliveredCount();
+    }
+
+    /** The timestamp of any delivery's message. */
+    public static long timeNanosOf(Message message) {
+        return message instanceof PackedMessage packed
+                ? packed.numbers.timeNanos()
+                : Instant.EPOCH.until(message.metaData().timestamp(), ChronoUnit.NANOS);
     }
 
     long streamSequence() {

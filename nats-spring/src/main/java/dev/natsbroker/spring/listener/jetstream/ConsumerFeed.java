@@ -57,6 +57,8 @@ final class ConsumerFeed implements Recovery.Target {
 
         boolean isPaused();
 
+        List<ConsumerFeed> all();
+
         /** Called when a feed has set up its consumer. */
         void opened();
     }
@@ -241,6 +243,7 @@ final class ConsumerFeed implements Recovery.Target {
         shared.handlers().use(info);
         failures.setMaxDeliver(configuration.getMaxDeliver());
         failures.follow(info);
+        allowGrowth(configuration);
         ackWait = Collections.min(ackWaits(configuration));
         deliverSubject = configuration.getDeliverSubject();
         state.use(configuration, Collections.max(ackWaits(configuration)));
@@ -257,6 +260,19 @@ final class ConsumerFeed implements Recovery.Target {
         serverDeadLetters.follow(info);
         failures.follow(info);
         waiting.follow(info);
+        allowGrowth(info.getConsumerConfiguration());
+    }
+
+    /** Without acknowledgements, a crash loses the messages that are held. With limited deliveries, a stop uses up one of each. */
+    private void allowGrowth(ConsumerConfiguration configuration) {
+        Capacity capacity = shared.capacity();
+        long max = partition == null
+                ? Capacity.grownMaxOf(MessageKeyOrder.maxAckPendingOf(configuration))
+                : capacity.grownMaxOfPartitions(shared.run().all().size());
+        boolean mayGrow = shared.parts().hasDefaultPrefetch()
+                && JetStreamConsumption.isAcknowledged(consumer, settings)
+                && configuration.getMaxDeliver() <= 0;
+        capacity.growUpTo(mayGrow ? max : 0, shared.parts().clock().nanoTime());
     }
 
     private static List<Duration> ackWaits(ConsumerConfiguration configuration) {
@@ -441,6 +457,11 @@ final class ConsumerFeed implements Recovery.Target {
             }
             waiting.take(delivery.message(), claim, cause -> failures.giveUp(delivery, cause, delivery::nak));
             return true;
+        }
+
+        @Override
+        public boolean isOwn(Message message) {
+            return waiting.isOwn(message);
         }
 
         @Override

@@ -1,9 +1,12 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.jetstream.handling.AckFloor;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
+import dev.natsbroker.spring.listener.jetstream.handling.FailedMessages;
+import dev.natsbroker.spring.listener.jetstream.handling.HeldPack;
 import dev.natsbroker.spring.listener.jetstream.handling.ReceivedSchedules;
 import dev.natsbroker.spring.listener.jetstream.partition.PartitionCheck;
 import io.nats.client.Message;
@@ -20,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What {@link Handling} keeps apart for each consumer of a listener, because sequences repeat among partitions and each can fail alone. Thread-safe. */
-final class ConsumerState {
+final class ConsumerState implements HeldPack.Receiver<ListenerDelivery> {
     private static final Logger log = LoggerFactory.getLogger(ConsumerState.class);
 
     private final ListenerSettings settings;
@@ -28,6 +31,7 @@ final class ConsumerState {
     private final ReceivedSchedules schedules;
     private final Counters counters;
     private final Failures failures;
+    private final FailedMessages failedMessages;
     private final OtherReleases otherReleases;
     private final Delivery.DeliverySettings deliverySettings;
     private final Queue<ListenerDelivery> parked = new ConcurrentLinkedQueue<>();
@@ -48,6 +52,9 @@ final class ConsumerState {
     interface OtherReleases {
         /** Returns whether it has, because the listener has not asked for the subject, or has no method for it. May block. */
         boolean takeUnasked(ListenerDelivery delivery);
+
+        /** Whether the listener has asked for the message's subject. Does not block. */
+        boolean isOwn(Message message);
 
         /** Called before a failure is handled. May block. */
         void beforeFailure(Delivery delivery);
@@ -74,6 +81,7 @@ final class ConsumerState {
         this.schedules = new ReceivedSchedules(settings.id(), parts.consumer().filterSubjects(), check != null);
         this.counters = parts.counters();
         this.failures = failures;
+        this.failedMessages = parts.failedMessages();
         this.otherReleases = otherReleases;
         this.position = parts.consumer().mode() == DeliveryMode.ORDERED ? position : null;
         this.check = check;
@@ -161,6 +169,38 @@ final class ConsumerState {
             deliveries.add(delivery);
         }
         return deliveries;
+    }
+
+    /** The same for a pack, whose deliveries are created on demand if they are acknowledged one by one. */
+    List<ListenerDelivery> deliveriesOfPack(List<Message> messages) {
+        return acknowledged && floor == null
+                ? HeldPack.of(this, messages, deliverySettings.clock().nanoTime())
+                : deliveriesOf(messages);
+    }
+
+    @Override
+    public ListenerDelivery deliveryOf(Message message, long arrivedNanos) {
+        return new ListenerDelivery(message, deliverySettings, counters, null, arrivedNanos, this);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // messages without headers often share their subject, and then the verdict
+    public boolean areOrdinary(List<Message> messages) {
+        String cleared = null;
+        for (Message message : messages) {
+            if (PackedMessage.deliveriesOf(message) != 1 || failedMessages.mayContain(message)) {
+                return false;
+            }
+            if (message.getSubject() != cleared || message.getHeaders() != null) {
+                if (schedules.contains(message)
+                        || !otherReleases.isOwn(message)
+                        || (check != null && !check.isInPlace(message))) {
+                    return false;
+                }
+                cleared = message.getHeaders() == null ? message.getSubject() : null;
+            }
+        }
+        return true;
     }
 
     /** Whether the message would not be redelivered: there are no acknowledgements, or this is its last delivery. */

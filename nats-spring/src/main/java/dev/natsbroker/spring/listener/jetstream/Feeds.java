@@ -90,7 +90,8 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
         this.all = List.of(new ConsumerFeed(shared, null));
     }
 
-    List<ConsumerFeed> all() {
+    @Override
+    public List<ConsumerFeed> all() {
         return all;
     }
 
@@ -225,10 +226,6 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
         close(before);
         before.forEach(ConsumerFeed::stopWatching);
         all = next;
-        // Without acknowledgements, a crash loses the messages that are held.
-        if (parts.hasDefaultPrefetch() && JetStreamConsumption.isAcknowledged(parts.consumer(), parts.settings())) {
-            shared.capacity().growWith(next.size(), parts.clock().nanoTime());
-        }
         parts.onStreams()
                 .accept(next.stream().map(feed -> feed.consumer().stream()).toList());
         if (stopped) {

@@ -51,6 +51,9 @@ final class Handling implements Worker.WorkerListener {
     /** Whether a rejected message will be received again. */
     private final boolean ordered;
 
+    /** Whether its workers can handle a batch without a delivery for each message. */
+    private final boolean takesSlices;
+
     /** Keeps {@link #hold} from coming between the look at the state and the queueing of a pack. */
     private final Lock admission = new ReentrantLock();
 
@@ -66,6 +69,9 @@ final class Handling implements Worker.WorkerListener {
         this.onReleased = onReleased;
         this.room = acknowledged ? null : new Room(settings.prefetch());
         this.ordered = parts.consumer().mode() == DeliveryMode.ORDERED;
+        this.takesSlices = handlers.batch() != null
+                && handlers.selector() == null
+                && (settings.ackMode() == AckMode.AUTO || settings.ackMode() == AckMode.BATCH);
         this.ended = new CountDownLatch(settings.concurrency());
         Lock filling = new ReentrantLock();
         for (int i = 0; i < settings.concurrency(); i++) {
@@ -120,21 +126,20 @@ final class Handling implements Worker.WorkerListener {
         if (room != null && !isRoom(consumer, room)) {
             return false;
         }
-        admit(consumer, List.of(message));
+        admit(consumer, consumer.deliveriesOf(List.of(message)));
         return true;
     }
 
     /** Accepts the messages of a pack, like {@link #accept}. */
     boolean acceptAll(ConsumerState consumer, List<Message> messages) {
         if (room == null || (consumer.admission() == Admission.RECEIVING && room.tryAcquire(messages.size()))) {
-            admit(consumer, messages);
+            admit(consumer, takesSlices ? consumer.deliveriesOfPack(messages) : consumer.deliveriesOf(messages));
             return true;
         }
         return messages.stream().allMatch(message -> accept(consumer, message));
     }
 
-    private void admit(ConsumerState consumer, List<Message> messages) {
-        List<ListenerDelivery> deliveries = consumer.deliveriesOf(messages);
+    private void admit(ConsumerState consumer, List<ListenerDelivery> deliveries) {
         counters.received.add(deliveries.size());
         admission.lock();
         try {

@@ -120,6 +120,7 @@ final class JetStreamConsumption {
                 settings.jetStreamOptions(),
                 settings.deadLetterSubject(),
                 handlers.batch() == null ? null : settings.batchLimits().maxAckPending(),
+                settings.prefetch(),
                 selector == null ? ClaimedMethods.NONE : selector.claims());
     }
 

@@ -242,7 +242,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     }
 
     /**
-     * Whether the application has left the prefetch unset, so that it may grow with the partitions.
+     * Whether the application has left the prefetch unset, so that it may grow for a fast listener.
      *
      * @hidden
      */

@@ -6,6 +6,7 @@ import dev.natsbroker.spring.listener.jetstream.handling.AckFloor;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.listener.jetstream.handling.Interrupts;
+import dev.natsbroker.spring.listener.jetstream.handling.SlicedBatch;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,6 +65,9 @@ final class ListenerDelivery extends Delivery implements Ack {
         }
 
         List<Message> messages() {
+            if (deliveries instanceof SlicedBatch<ListenerDelivery> sliced) {
+                return sliced.messages();
+            }
             List<Message> messages = new ArrayList<>(deliveries.size());
             for (ListenerDelivery delivery : deliveries) {
                 messages.add(delivery.message());

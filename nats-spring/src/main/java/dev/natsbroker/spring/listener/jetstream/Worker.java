@@ -7,12 +7,14 @@ import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerCounters;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.listener.jetstream.handling.DeliveryQueue;
 import dev.natsbroker.spring.listener.jetstream.handling.GatheredAcks;
 import dev.natsbroker.spring.listener.jetstream.handling.Interrupts;
 import dev.natsbroker.spring.listener.jetstream.handling.ListenerObserver;
 import dev.natsbroker.spring.listener.jetstream.handling.Settlement;
+import dev.natsbroker.spring.listener.jetstream.handling.SlicedBatch;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.converter.SchemaWait;
 import dev.natsbroker.spring.transaction.AbortedTransactions;
@@ -44,6 +46,7 @@ final class Worker implements Runnable {
     private final @Nullable JetStreamBatchHandler batchHandler;
     private final ListenerObserver observer;
     private final ListenerCounters counters;
+    private final Counters ofContainer;
     private final WorkerListener listener;
     private final GatheredAcks gathered;
     private final AtomicBoolean hasWarnedOfRollback;
@@ -91,6 +94,7 @@ final class Worker implements Runnable {
             WorkerListener listener) {
         this.observer = parts.observer();
         this.counters = parts.counters().handled;
+        this.ofContainer = parts.counters();
         this.hasWarnedOfRollback = parts.counters().hasWarnedOfRollback;
         this.settings = parts.settings();
         this.gathered = new GatheredAcks(settings.id(), parts.scheduler());
@@ -350,40 +354,40 @@ final class Worker implements Runnable {
     }
 
     private void handleBatches(JetStreamBatchHandler batch) throws InterruptedException {
-        for (List<ListenerDelivery> deliveries = nextBatch(); !deliveries.isEmpty(); deliveries = nextBatch()) {
-            handleBatch(deliveries, batch);
+        for (List<List<ListenerDelivery>> taken = nextBatch(); !taken.isEmpty(); taken = nextBatch()) {
+            handleBatch(taken, batch);
         }
     }
 
-    /** Returns an empty batch when the queue has ended. */
-    private List<ListenerDelivery> nextBatch() throws InterruptedException {
+    /** Takes deliveries until the batch is full or its wait has elapsed. Returns none when the queue has ended. */
+    private List<List<ListenerDelivery>> nextBatch() throws InterruptedException {
         // workers that filled their batches at the same time would share the messages of one
         filling.lockInterruptibly();
         try {
-            ListenerDelivery first = queue.take();
-            return first == null ? List.of() : fill(first);
+            List<List<ListenerDelivery>> all = new ArrayList<>();
+            List<ListenerDelivery> taken = queue.take(settings.batchSize());
+            long deadline = clock.deadlineAfter(settings.batchWait());
+            while (!taken.isEmpty()) {
+                hold(taken);
+                all.add(taken);
+                int room = settings.batchSize() - currentCount;
+                taken = room == 0 ? List.of() : queue.take(room, deadline);
+            }
+            return all;
         } finally {
             filling.unlock();
         }
     }
 
-    /** Adds deliveries until the batch is full or its wait has elapsed. */
-    private List<ListenerDelivery> fill(ListenerDelivery first) throws InterruptedException {
-        long deadline = clock.deadlineAfter(settings.batchWait());
-        List<ListenerDelivery> deliveries = new ArrayList<>();
-        List<ListenerDelivery> taken = List.of(first);
-        while (!taken.isEmpty()) {
-            hold(taken);
-            deliveries.addAll(taken);
-            int room = settings.batchSize() - deliveries.size();
-            taken = room == 0 ? List.of() : queue.take(room, deadline);
-        }
-        return deliveries;
-    }
-
-    private void handleBatch(List<ListenerDelivery> deliveries, JetStreamBatchHandler batch) {
+    private void handleBatch(List<List<ListenerDelivery>> taken, JetStreamBatchHandler batch) {
         try {
-            deliveries.removeIf(this::isKeptFromHandler);
+            List<ListenerDelivery> deliveries =
+                    listener.stopState() == Settlement.Stop.INTERRUPTING ? null : SlicedBatch.of(taken);
+            if (deliveries == null) {
+                deliveries = new ArrayList<>(currentCount);
+                taken.forEach(deliveries::addAll);
+                deliveries.removeIf(this::isKeptFromHandler);
+            }
             if (!deliveries.isEmpty()) {
                 call(deliveries, batch);
             }
@@ -393,13 +397,24 @@ final class Worker implements Runnable {
     }
 
     private void call(List<ListenerDelivery> deliveries, JetStreamBatchHandler batch) {
-        deliveries.forEach(delivery -> counters.countReceived());
+        counters.countReceived(deliveries.size());
         BatchRun run = new BatchRun(
                 batch, new ListenerDelivery.Batch(deliveries), this::mayWaitForSchema, hasWarnedOfRollback);
         if (observer.observe(deliveries.get(0).message(), run::run, e -> batchFailed(deliveries, e))) {
-            deliveries.forEach(delivery -> settle(delivery, null));
+            batchSucceeded(deliveries);
         }
         endCall();
+    }
+
+    private void batchSucceeded(List<ListenerDelivery> deliveries) {
+        if (deliveries instanceof SlicedBatch<ListenerDelivery> sliced
+                && publishes.isEmpty()
+                && !sliced.hasRolledBackAck()) {
+            counters.countProcessed(sliced.size());
+            sliced.acknowledge(settings.id(), ofContainer);
+        } else {
+            deliveries.forEach(delivery -> settle(delivery, null));
+        }
     }
 
     private void batchFailed(List<ListenerDelivery> deliveries, Throwable failure) {

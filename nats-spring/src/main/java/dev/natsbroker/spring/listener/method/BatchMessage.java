@@ -26,7 +26,7 @@ public class BatchMessage extends ListenerMessage {
     private final ListenerMethod method;
     private final @Nullable String stream;
     private final List<Message> messages;
-    private final List<@Nullable Object> elements = new ArrayList<>();
+    private final List<@Nullable Object> elements;
 
     /** The values of the method's further lists, by the positions of those arguments. */
     private final Map<Integer, List<@Nullable Object>> furtherLists = new HashMap<>();
@@ -40,6 +40,7 @@ public class BatchMessage extends ListenerMessage {
         this.method = method;
         this.stream = stream;
         this.messages = messages;
+        this.elements = new ArrayList<>(messages.size());
     }
 
     /**

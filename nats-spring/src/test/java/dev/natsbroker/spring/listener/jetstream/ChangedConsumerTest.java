@@ -505,6 +505,7 @@ class ChangedConsumerTest {
                 JetStreamOptions.defaultOptions(),
                 null,
                 null,
+                1,
                 ClaimedMethods.NONE);
     }
 

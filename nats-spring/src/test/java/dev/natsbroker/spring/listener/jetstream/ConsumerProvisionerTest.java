@@ -48,6 +48,7 @@ class ConsumerProvisionerTest {
                         JetStreamOptions.defaultOptions(),
                         null,
                         null,
+                        1,
                         ClaimedMethods.NONE)
                 .consumer();
     }

@@ -122,7 +122,7 @@ class InterleavedReleasesTest {
                 .filterSubjects(Stream.of(events).map(fixture::subject).toArray(String[]::new));
         var options = JetStreamOptions.builder().requestTimeout(Wait.LIMIT).build();
         return new ConsumerProvisioner(
-                connection, settings.build().declared(AckPolicy.Explicit), options, null, null, ClaimedMethods.NONE);
+                connection, settings.build().declared(AckPolicy.Explicit), options, null, null, 1, ClaimedMethods.NONE);
     }
 
     private static final class Death extends Error {

@@ -178,14 +178,14 @@ class PullLimitsTest {
     }
 
     @Test
-    void shouldLeaveMaxAckPendingToTheServerWhenItTakesNoBatches() throws Exception {
+    void shouldRaiseMaxAckPendingToThePrefetchAndNotToTheBatchSizeWhenItTakesNoBatches() throws Exception {
         fixture.createStream();
 
         fixture.start(
                 fixture.consumerSettings(), fixture.settings().prefetch(2_000).concurrency(20), (message, ack) -> {});
 
         assertThat(fixture.consumerInfo().getConsumerConfiguration().getMaxAckPending())
-                .isEqualTo(1_000);
+                .isEqualTo(2_000);
     }
 
     @Test

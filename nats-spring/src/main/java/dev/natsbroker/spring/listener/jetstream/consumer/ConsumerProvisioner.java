@@ -28,6 +28,7 @@ import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,10 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
     private final JetStreamOptions options;
     private final ListenerConsumer settings;
     private final WantedConsumer wanted;
+
+    /** The same with a max ack pending for the whole prefetch, which a stream or an account may not allow. */
+    private final WantedConsumer withPrefetch;
+
     private final FilterHistory filters;
     private volatile List<String> ofOtherListeners = List.of();
 
@@ -57,6 +62,7 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
             JetStreamOptions options,
             @Nullable String deadLetterSubject,
             @Nullable Long maxAckPending,
+            int prefetch,
             ClaimedMethods methods) {
         super(connection, options, settings.provision(), Wisher.LISTENER);
         this.connection = connection;
@@ -71,6 +77,7 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
         this.wanted = settings.ackPolicy() == AckPolicy.None
                 ? new WantedConsumer(settings, methods, null, null)
                 : new WantedConsumer(settings, methods, deadLetters, maxAckPending);
+        this.withPrefetch = wanted.holding(prefetch);
     }
 
     /** Sets the subjects that the application's listeners have on other consumers of the stream. */
@@ -137,7 +144,10 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
         var writer = lacksExtension ? writer() : new ConfigurationWriter(connection, impatient.build());
         try {
             return change(now -> sendBest(
-                    now, methods().addTo(now.getConsumerConfiguration(), false), each -> write(writer, now, each, 0)));
+                    wanted,
+                    now,
+                    methods().addTo(now.getConsumerConfiguration(), false),
+                    each -> write(writer, now, each, 0)));
         } catch (IOException | JetStreamApiException e) {
             if (e instanceof IOException unanswered && settings.provision().mayUpdate() && wanted.lacksKeys(present)) {
                 throw unanswered;
@@ -158,11 +168,12 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
     }
 
     private ConsumerInfo sendBest(
+            WantedConsumer wish,
             @Nullable ConsumerInfo existing,
             ConsumerConfiguration needed,
             Step<ConsumerConfiguration, ConsumerInfo> send)
             throws IOException, JetStreamApiException {
-        var choices = wanted.choices(existing, needed, this::isSuitable).iterator();
+        var choices = wish.choices(existing, needed, this::isSuitable).iterator();
         while (true) {
             try {
                 return send.apply(choices.next());
@@ -288,6 +299,11 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
         return settings;
     }
 
+    /** The max ack pending that it gives a new consumer if nobody has chosen one. */
+    long ownMaxAckPending() {
+        return Objects.requireNonNullElse(withPrefetch.maxAckPending(), WantedConsumer.SERVERS_MAX_ACK_PENDING);
+    }
+
     ClaimedMethods methods() {
         return wanted.methods();
     }
@@ -337,8 +353,16 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
     protected ConsumerInfo create(JetStreamManagement jetStream, ListenerConsumer listener)
             throws IOException, JetStreamApiException {
         filters.forget();
-        ConsumerConfiguration needed = wanted.created(connection.createInbox());
-        return sendBest(null, needed, each -> jetStream.createConsumer(listener.stream(), each));
+        Step<ConsumerConfiguration, ConsumerInfo> create = each -> jetStream.createConsumer(listener.stream(), each);
+        try {
+            return sendBest(withPrefetch, null, withPrefetch.created(connection.createInbox()), create);
+        } catch (JetStreamApiException e) {
+            if (withPrefetch.equals(wanted) || e.getApiErrorCode() != ErrorCodes.MAX_ACK_PENDING_EXCEEDED) {
+                throw e;
+            }
+            log.info("The {} gets a max_ack_pending below its prefetch: {}", settings.describe(), e.getMessage());
+            return sendBest(wanted, null, wanted.created(connection.createInbox()), create);
+        }
     }
 
     @Override
@@ -355,7 +379,8 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
             throw new TopologyException(message, settings.describe(), differences(settings, now), 0, null);
         }
         ConsumerConfiguration needed = wanted.updated(now, overwrites(), toHandOver(now));
-        Step<Long, ConsumerInfo> update = backTo -> sendBest(now, needed, each -> write(writer(), now, each, backTo));
+        Step<Long, ConsumerInfo> update =
+                backTo -> sendBest(wanted, now, needed, each -> write(writer(), now, each, backTo));
         return filters.missingIn(now).isEmpty()
                 ? update.apply(0L)
                 : filters.addSubjects(now, startOfAddedSubjects(jetStream, now), update);

@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
 /** Relaxes the limits of a consumer while messages wait for another release, and restores them afterwards. Thread-safe; calls block. */
 final class WaitingLimits {
     private static final Logger log = LoggerFactory.getLogger(WaitingLimits.class);
-    private static final long SERVERS_MAX_ACK_PENDING = 1_000;
     private static final Duration PAUSE = Duration.ofSeconds(30);
 
     private final ConsumerProvisioner provisioner;
@@ -64,10 +63,12 @@ final class WaitingLimits {
 
     /** A limit that somebody has chosen stays, and so does the only bound on the buffer of a push consumer. */
     private boolean needsRoom(ConsumerInfo info) {
+        long limit = info.getConsumerConfiguration().getMaxAckPending();
         return listener.maxAckPending() == null
                 && !listener.isPush()
-                && info.getConsumerConfiguration().getMaxAckPending() == SERVERS_MAX_ACK_PENDING
-                && info.getRedelivered() >= SERVERS_MAX_ACK_PENDING / 2;
+                && (limit == WantedConsumer.SERVERS_MAX_ACK_PENDING || limit == provisioner.ownMaxAckPending())
+                && limit < RelaxedLimit.MAX_ACK_PENDING.relaxed()
+                && info.getRedelivered() >= limit / 2;
     }
 
     /** A message that has waited may be far beyond the limit of deliveries, so none may be left. */

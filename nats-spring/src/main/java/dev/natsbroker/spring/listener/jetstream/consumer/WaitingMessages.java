@@ -140,6 +140,11 @@ public final class WaitingMessages {
         return owner == Owner.OTHER_RELEASE || owner == Owner.NOBODY;
     }
 
+    /** Whether this release has asked for the message's subject. Does not block. */
+    public boolean isOwn(Message message) {
+        return owners.ownerOf(message) == Owner.THIS_RELEASE;
+    }
+
     private Owner ownerOf(Message message, @Nullable Predicate<String> claim) {
         Owner owner = owners.ownerOf(message);
         if (claim == null

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.support.StarterMetadata;
 import dev.natsbroker.spring.topology.BrokerMetadata;
 import dev.natsbroker.spring.topology.ClaimedSubjects;
 import dev.natsbroker.spring.topology.ConsumerUpdate;
+import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import java.util.ArrayList;
@@ -23,9 +24,20 @@ record WantedConsumer(
         ClaimedMethods methods,
         @Nullable String deadLetters,
         @Nullable Long maxAckPending) {
+    static final long SERVERS_MAX_ACK_PENDING = 1_000;
+
     private static final BrokerMetadata KEYS = BrokerMetadata.PARALLEL_KEYS;
     private static final BrokerMetadata DEAD_LETTER = BrokerMetadata.DEAD_LETTER;
     private static final long KEYS_DEFAULT = 1_000;
+
+    /** The same for a listener that pulls so many messages ahead. */
+    WantedConsumer holding(int prefetch) {
+        boolean isLimited = listener.ackPolicy() != AckPolicy.None
+                && !listener.isPush()
+                && listener.maxAckPending() == null
+                && prefetch > SERVERS_MAX_ACK_PENDING;
+        return isLimited ? new WantedConsumer(listener, methods, deadLetters, (long) prefetch) : this;
+    }
 
     ConsumerConfiguration created(String inbox) {
         ConsumerConfiguration.Builder builder = ConsumerConfiguration.builder().maxAckPending(maxAckPending);

@@ -274,6 +274,11 @@ public abstract class Delivery implements Interrupts.Target {
         }
     }
 
+    /** Notes that its ack was claimed before it was created. */
+    void noteClaimed() {
+        settled = true;
+    }
+
     /** An answer through the message itself stands. A floor must still learn that the message is finished, unless it comes again. */
     private boolean wasAnsweredByHandler() {
         AckType last = message.lastAck();

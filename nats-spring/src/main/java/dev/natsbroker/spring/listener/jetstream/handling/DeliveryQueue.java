@@ -3,7 +3,6 @@ package dev.natsbroker.spring.listener.jetstream.handling;
 import dev.natsbroker.spring.NatsClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -12,24 +11,28 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deliveries that wait for a worker. Unlike the JDK's blocking queues, it takes its lock once for a whole pack or batch. The source bounds
- * its size. Thread-safe.
+ * The deliveries that wait for a worker. Unlike the JDK's blocking queues, it keeps a pack as one list, and hands out parts of that without
+ * asking it for its elements. The source bounds its size. Thread-safe.
  */
 public final class DeliveryQueue<D extends Delivery> {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition notEmpty = lock.newCondition();
-    private final ArrayDeque<D> deliveries = new ArrayDeque<>();
+    private final ArrayDeque<List<D>> lists = new ArrayDeque<>();
     private final NatsClock clock;
+    private int takenOfFirst;
     private boolean ended;
 
     public DeliveryQueue(NatsClock clock) {
         this.clock = clock;
     }
 
-    public void addAll(Collection<D> more) {
+    /** Keeps the list, which must not change. */
+    public void addAll(List<D> more) {
         lock.lock();
         try {
-            deliveries.addAll(more);
+            if (!more.isEmpty()) {
+                lists.add(more);
+            }
             for (int i = 0; i < more.size() && lock.hasWaiters(notEmpty); i++) {
                 notEmpty.signal();
             }
@@ -54,7 +57,7 @@ public final class DeliveryQueue<D extends Delivery> {
     public D poll() throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            return deliveries.poll();
+            return removeOne();
         } finally {
             lock.unlock();
         }
@@ -65,21 +68,36 @@ public final class DeliveryQueue<D extends Delivery> {
     public D take() throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            while (deliveries.isEmpty() && !ended) {
-                notEmpty.await();
-            }
-            return deliveries.poll();
+            awaitDelivery();
+            return removeOne();
         } finally {
             lock.unlock();
         }
     }
 
-    /** Waits until the deadline for a delivery, and removes up to {@code max}; none if the time is up or the queue has ended. */
+    /** Waits for the next delivery, and removes up to {@code max} of one list; none if the queue is empty and has ended. */
+    public List<D> take(int max) throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            awaitDelivery();
+            return lists.isEmpty() ? List.of() : remove(max);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void awaitDelivery() throws InterruptedException {
+        while (lists.isEmpty() && !ended) {
+            notEmpty.await();
+        }
+    }
+
+    /** Waits until the deadline for a delivery, and removes up to {@code max} of one list; none if the time is up or the queue has ended. */
     public List<D> take(int max, long deadlineNanos) throws InterruptedException {
         lock.lockInterruptibly();
         try {
             clock.awaitUntil(deadlineNanos, this::awaitDelivery);
-            return remove(max);
+            return lists.isEmpty() ? List.of() : remove(max);
         } finally {
             lock.unlock();
         }
@@ -87,19 +105,14 @@ public final class DeliveryQueue<D extends Delivery> {
 
     private boolean awaitDelivery(long time, TimeUnit unit) throws InterruptedException {
         long left = unit.toNanos(time);
-        while (deliveries.isEmpty() && !ended && left > 0) {
+        while (lists.isEmpty() && !ended && left > 0) {
             left = notEmpty.awaitNanos(left);
         }
-        return !deliveries.isEmpty() || ended;
+        return !lists.isEmpty() || ended;
     }
 
     public List<D> removeAll() {
-        lock.lock();
-        try {
-            return remove(Integer.MAX_VALUE);
-        } finally {
-            lock.unlock();
-        }
+        return removeIf(any -> true);
     }
 
     /** Removes and returns the deliveries that match, oldest first. */
@@ -107,8 +120,13 @@ public final class DeliveryQueue<D extends Delivery> {
         lock.lock();
         try {
             List<D> removed = new ArrayList<>();
-            for (D delivery : remove(Integer.MAX_VALUE)) {
-                (condition.test(delivery) ? removed : deliveries).add(delivery);
+            List<D> kept = new ArrayList<>();
+            while (!lists.isEmpty()) {
+                remove(Integer.MAX_VALUE)
+                        .forEach(delivery -> (condition.test(delivery) ? removed : kept).add(delivery));
+            }
+            if (!kept.isEmpty()) {
+                lists.add(kept);
             }
             return removed;
         } finally {
@@ -116,22 +134,42 @@ public final class DeliveryQueue<D extends Delivery> {
         }
     }
 
-    private List<D> remove(int max) {
-        int count = Math.min(max, deliveries.size());
-        List<D> removed = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            removed.add(deliveries.remove());
+    private @Nullable D removeOne() {
+        if (lists.isEmpty()) {
+            return null;
         }
+        D next = lists.element().get(takenOfFirst);
+        skip(1);
+        return next;
+    }
+
+    private List<D> remove(int max) {
+        List<D> first = lists.element();
+        int count = Math.min(max, first.size() - takenOfFirst);
+        List<D> removed = first.subList(takenOfFirst, takenOfFirst + count);
+        skip(count);
         return removed;
+    }
+
+    private void skip(int count) {
+        takenOfFirst += count;
+        if (takenOfFirst == lists.element().size()) {
+            lists.remove();
+            takenOfFirst = 0;
+        }
     }
 
     /** The deliveries that wait now, oldest first. */
     public List<D> snapshot() {
+        List<List<D>> waiting;
+        int taken;
         lock.lock();
         try {
-            return new ArrayList<>(deliveries);
+            waiting = List.copyOf(lists);
+            taken = takenOfFirst;
         } finally {
             lock.unlock();
         }
+        return waiting.stream().flatMap(List::stream).skip(taken).toList();
     }
 }

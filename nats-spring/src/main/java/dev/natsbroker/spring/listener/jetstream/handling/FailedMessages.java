@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.handling;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.client.pull.PackedMessage;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.time.ZonedDateTime;
@@ -37,6 +38,9 @@ public final class FailedMessages {
 
     /** So that listeners without failures need no lock. */
     private volatile boolean empty = true;
+
+    /** The latest timestamp of a message that has ever been here since it was last empty. Changed under the lock. */
+    private volatile long newestNanos = Long.MIN_VALUE;
 
     /** Identifies a stream message; the timestamp distinguishes it from a message of a recreated stream. */
     private record Id(String stream, long sequence, ZonedDateTime stored) {
@@ -129,11 +133,18 @@ public final class FailedMessages {
             if (messages.size() > REMEMBERED_MAX) {
                 messages.remove(messages.keySet().iterator().next());
             }
+            long stored = PackedMessage.timeNanosOf(message);
+            newestNanos = empty ? stored : Math.max(newestNanos, stored);
             empty = false;
             return after;
         } finally {
             lock.unlock();
         }
+    }
+
+    /** False if the message has certainly not failed. Takes no lock, however long another one stays here. */
+    public boolean mayContain(Message message) {
+        return !empty && PackedMessage.timeNanosOf(message) <= newestNanos;
     }
 
     /** Returns the cause if the message only awaits dead-lettering and must not reach a handler again; null otherwise. */

@@ -58,14 +58,25 @@ public final class PartitionCheck {
         keepsOrder = isAcknowledged && (isOrderedByKey || consumer.getMaxAckPending() == 1);
     }
 
+    /** Whether {@link #objectionTo} would find nothing. */
+    public boolean isInPlace(Message message) {
+        String key = keyOf(message);
+        return key == null || isInPlace(key);
+    }
+
+    private boolean isInPlace(String key) {
+        return stream.history().isOrWasIn(stream.partitionOf(key), number);
+    }
+
+    private @Nullable String keyOf(Message message) {
+        return stream.keyOf(message.getSubject(), stream.keyName() == null ? message.getHeaders() : null);
+    }
+
     /** Reports a message that is in the wrong partition, and returns why it must fail if the listener keeps an order; otherwise null. */
     @Nullable
     public String objectionTo(Message message) {
-        String key = stream.keyOf(message.getSubject(), stream.keyName() == null ? message.getHeaders() : null);
-        if (key == null
-                || stream.history().isOrWasIn(stream.partitionOf(key), number)
-                || isRedriven(message)
-                || isGarbled(key, message)) {
+        String key = keyOf(message);
+        if (key == null || isInPlace(key) || isRedriven(message) || isGarbled(key, message)) {
             return null;
         }
         String partition = stream.streamOf(number);

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * How many more messages a container can hold: up to its prefetch, and fewer of large ones, but always enough to occupy its handlers.
  *
- * <p>Partitions have their leaders on other servers, so their requests take longer, and several must be in flight. The default prefetch therefore
- * {@linkplain #growWith grows} to as many messages as the handlers finish in 50 ms. A slower listener never takes more from other instances.
+ * <p>A fast listener would mostly wait for the server, above all for partitions, whose leaders are on other servers. The default prefetch therefore
+ * {@linkplain #growUpTo grows} to as many messages as the handlers finish in 50 ms. A slower listener never takes more from other instances.
  *
  * <p>Thread-safe; of two sizes that partitions report at once, one may not count.
  */
@@ -17,7 +17,11 @@ public final class Capacity {
     /** About this many of the last messages make up the average size. */
     private static final int AVERAGED = 8;
 
-    private static final int GROWN_MAX = 4000;
+    private static final int GROWN_MAX = 1000;
+    private static final int GROWN_MAX_OF_PARTITIONS = 4000;
+
+    /** The default prefetch. A request for so many is never cut for its bytes. */
+    private static final int USUAL_REQUEST = 500;
 
     private final AtomicInteger held;
     private final int prefetch;
@@ -45,28 +49,55 @@ public final class Capacity {
         this.limit = prefetch;
     }
 
-    /** Allows a fast listener up to one prefetch for each partition; 1 ends the growth. */
-    public void growWith(int partitions, long nowNanos) {
-        long max = Math.min((long) partitions * prefetch, GROWN_MAX);
-        growth = max > prefetch ? new Growth(max, new HandlingRate(nowNanos)) : null;
-        limit = requestMax();
+    /** The most that a fast listener may hold of a consumer. If it gets stuck, a tenth of the consumer's limit is left for other instances. */
+    public static long grownMaxOf(long maxAckPending) {
+        return maxAckPending <= 0 ? GROWN_MAX : Math.min(GROWN_MAX, maxAckPending - maxAckPending / 10);
+    }
+
+    /** The same for partitions. */
+    public long grownMaxOfPartitions(int partitions) {
+        return Math.min((long) partitions * prefetch, GROWN_MAX_OF_PARTITIONS);
+    }
+
+    /** Allows a fast listener to hold so many messages; no more than the prefetch ends the growth. */
+    public void growUpTo(long max, long nowNanos) {
+        Growth current = growth;
+        if (current == null || current.max != max) {
+            growth = max > prefetch ? new Growth(max, new HandlingRate(nowNanos)) : null;
+            limit = requestMax();
+        }
     }
 
     /** Notes that so many messages have arrived, with so many bytes in all. */
     void noteArrival(int messages, long bytes, long nowNanos) {
+        long average = averageBytes;
+        averageBytes = average + (bytes / messages - average) * Math.min(messages, AVERAGED) / AVERAGED;
+        adapt(messages, nowNanos);
+    }
+
+    /** Called before a request, so that a listener that has become slow does not ask for as many as before. */
+    void adapt(long nowNanos) {
+        if (limit > prefetch) {
+            adapt(0, nowNanos);
+        }
+    }
+
+    private void adapt(int arrived, long nowNanos) {
         long allowed = prefetch;
         Growth current = growth;
         if (current != null) {
-            current.rate.arrived(messages, held.get(), nowNanos);
+            current.rate.arrived(arrived, held.get(), nowNanos);
             allowed = Math.max(prefetch, Math.min(current.max, current.rate.perPeriod()));
         }
-        long average = averageBytes;
-        average += (bytes / messages - average) * Math.min(messages, AVERAGED) / AVERAGED;
-        averageBytes = average;
-        int fitting = (int) Math.min(allowed, Math.max(least, HELD_BYTES / Math.max(1, average)));
+        int fitting = (int) Math.min(allowed, Math.max(least, HELD_BYTES / Math.max(1, averageBytes)));
         if (fitting != limit) {
             limit = fitting;
         }
+    }
+
+    /** How many messages to request with so many bytes. One that runs out of bytes keeps the next from overlapping with it. */
+    long fittingInto(long bytes) {
+        return Math.max(USUAL_REQUEST, bytes * 15 / 16 / Math.max(1, averageBytes));
     }
 
     /** A request does not grow with the capacity, because it would soon exceed its consumer's max ack pending. */

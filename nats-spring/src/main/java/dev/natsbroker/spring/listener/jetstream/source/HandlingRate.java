@@ -3,7 +3,7 @@ package dev.natsbroker.spring.listener.jetstream.source;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Measures how many messages a listener finishes in 50 ms. The result changes only when messages arrive. Thread-safe. */
+/** Measures how many messages a listener finishes in 50 ms. The result changes only when it is told of messages, or of none. Thread-safe. */
 final class HandlingRate {
     static final Duration PERIOD = Duration.ofMillis(50);
 

@@ -304,7 +304,9 @@ public final class PullSource implements MessageSource {
     private void pullNow() {
         lock.lock();
         try {
-            boolean mayPull = open && clock.nanoTime() - notBeforeNanos >= 0;
+            long now = clock.nanoTime();
+            capacity.adapt(now);
+            boolean mayPull = open && now - notBeforeNanos >= 0;
             if (share == null) {
                 pullAlone(mayPull);
             } else {
@@ -357,7 +359,8 @@ public final class PullSource implements MessageSource {
         if (!window.admits(maxBytes) || (kind != Kind.SHARE && !hasTurn())) {
             return;
         }
-        int batch = kind == Kind.SINGLE ? 1 : (int) Math.min(room, batchMax);
+        long fitting = kind == Kind.SHARE ? capacity.fittingInto(maxBytes) : room;
+        int batch = kind == Kind.SINGLE ? 1 : (int) Math.min(Math.min(room, fitting), batchMax);
         cutShort = batch < room;
         if (window.messages() == 0) {
             heardNanos = clock.nanoTime();

@@ -34,12 +34,41 @@ class GrowingCapacityTest {
         "12, 20000, 131072, 256"
     })
     void shouldHoldWhatTheHandlersFinishInAPeriod(int partitions, int messages, int bytesEach, int expected) {
-        capacity.growWith(partitions, nowNanos);
+        capacity.growUpTo(capacity.grownMaxOfPartitions(partitions), nowNanos);
 
         handle(messages, bytesEach);
 
         assertThat(capacity.free()).isEqualTo(expected);
         assertThat(capacity.requestMax()).isEqualTo(Math.min(expected, PREFETCH));
+    }
+
+    @ParameterizedTest(name = "max ack pending {0}, {1} messages in a period: {2}")
+    @CsvSource({
+        "1000, 100, 500",
+        "1000, 700, 700",
+        "1000, 20000, 900",
+        "8000, 20000, 1000",
+        "-1, 20000, 1000",
+        "50, 20000, 500"
+    })
+    void shouldGrowForOneConsumerWithinItsLimit(long maxAckPending, int messages, int expected) {
+        capacity.growUpTo(Capacity.grownMaxOf(maxAckPending), nowNanos);
+
+        handle(messages, SMALL);
+
+        assertThat(capacity.free()).isEqualTo(expected);
+    }
+
+    @Test
+    void shouldShrinkBeforeTheNextRequestOfAListenerThatHasBecomeSlow() {
+        capacity.growUpTo(Capacity.grownMaxOf(-1), nowNanos);
+        handle(20_000, SMALL);
+        capacity.noteArrival(1_000, 1_000L * SMALL, nowNanos);
+        held.set(400);
+
+        capacity.adapt(nowNanos + Duration.ofSeconds(5).toNanos());
+
+        assertThat(capacity.free()).isEqualTo(PREFETCH - 400);
     }
 
     @Test
@@ -51,7 +80,7 @@ class GrowingCapacityTest {
 
     @Test
     void shouldNotCountMessagesThatAreStillHeld() {
-        capacity.growWith(12, nowNanos);
+        capacity.growUpTo(capacity.grownMaxOfPartitions(12), nowNanos);
         capacity.noteArrival(3_000, 3_000L * SMALL, nowNanos);
         held.set(3_000);
 
@@ -62,7 +91,7 @@ class GrowingCapacityTest {
 
     @Test
     void shouldReturnToThePrefetchWithTheFirstMessageAfterAnIdleTime() {
-        capacity.growWith(12, nowNanos);
+        capacity.growUpTo(capacity.grownMaxOfPartitions(12), nowNanos);
         handle(20_000, SMALL);
 
         capacity.noteArrival(1, SMALL, nowNanos + Duration.ofSeconds(5).toNanos());

@@ -1,0 +1,162 @@
+package dev.natsbroker.spring.listener.jetstream.handling;
+
+import dev.natsbroker.spring.client.pull.PackedMessage;
+import io.nats.client.Message;
+import io.nats.client.impl.AckType;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of a pack that a listener holds. Most need only the handler and an ack, so a message gets its {@link Delivery} when somebody asks
+ * for that. Thread-safe.
+ */
+public final class HeldPack<D extends Delivery> {
+    private final Receiver<D> receiver;
+    private final List<Message> messages;
+    private final long arrivedNanos;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Guarded by the lock, like the next. Empty until the first is asked for. */
+    private List<@Nullable D> deliveries = List.of();
+
+    private final BitSet claimed = new BitSet();
+
+    /** The listener's side of the consumer that has sent a pack. */
+    public interface Receiver<D> {
+        D deliveryOf(Message message, long arrivedNanos);
+
+        /** Whether nothing speaks against passing all these to the handler, and a success needs only their ack. Does not block. */
+        boolean areOrdinary(List<Message> messages);
+    }
+
+    private HeldPack(Receiver<D> receiver, List<Message> messages, long arrivedNanos) {
+        this.receiver = receiver;
+        this.messages = messages;
+        this.arrivedNanos = arrivedNanos;
+    }
+
+    /** Returns the deliveries of a whole pack, whose messages must be {@link PackedMessage}s. */
+    public static <D extends Delivery> List<D> of(Receiver<D> receiver, List<Message> messages, long arrivedNanos) {
+        return new Slice<>(new HeldPack<>(receiver, messages, arrivedNanos), 0, messages.size());
+    }
+
+    private D delivery(int index) {
+        lock.lock();
+        try {
+            if (deliveries.isEmpty()) {
+                deliveries = new ArrayList<>(Collections.nCopies(messages.size(), null));
+            }
+            D delivery = deliveries.get(index);
+            if (delivery == null) {
+                delivery = receiver.deliveryOf(messages.get(index), arrivedNanos);
+                if (claimed.get(index)) {
+                    delivery.noteClaimed();
+                }
+                deliveries.set(index, delivery);
+            }
+            return delivery;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private @Nullable D existing(int index) {
+        return deliveries.isEmpty() ? null : deliveries.get(index);
+    }
+
+    private boolean hasRolledBackAck(int from, int to) {
+        lock.lock();
+        try {
+            for (int index = from; index < to; index++) {
+                D delivery = existing(index);
+                if (delivery != null && delivery.isAckRolledBack()) {
+                    return true;
+                }
+            }
+            return false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private List<PackedMessage> claimAcks(int from, int to, Counters counters) {
+        List<PackedMessage> own = new ArrayList<>(to - from);
+        lock.lock();
+        try {
+            for (int index = from; index < to; index++) {
+                PackedMessage message = (PackedMessage) messages.get(index);
+                D delivery = existing(index);
+                if (delivery == null ? claimAck(message, counters) : delivery.claimAck()) {
+                    own.add(message);
+                }
+            }
+            claimed.set(from, to);
+        } finally {
+            lock.unlock();
+        }
+        return own;
+    }
+
+    /** As {@link Delivery#claimAck}: an answer through the message itself stands. */
+    private static boolean claimAck(PackedMessage message, Counters counters) {
+        AckType last = message.lastAck();
+        if (last != null && last.terminal) {
+            counters.acked.increment();
+            return false;
+        }
+        message.setAcknowledged(true);
+        return true;
+    }
+
+    /** Consecutive deliveries of a pack. */
+    static final class Slice<D extends Delivery> extends AbstractList<D> {
+        private final HeldPack<D> pack;
+        private final int from;
+        private final int to;
+
+        private Slice(HeldPack<D> pack, int from, int to) {
+            this.pack = pack;
+            this.from = from;
+            this.to = to;
+        }
+
+        @Override
+        public int size() {
+            return to - from;
+        }
+
+        @Override
+        public D get(int index) {
+            return pack.delivery(from + Objects.checkIndex(index, size()));
+        }
+
+        @Override
+        public List<D> subList(int start, int end) {
+            Objects.checkFromToIndex(start, end, size());
+            return new Slice<>(pack, from + start, from + end);
+        }
+
+        List<Message> messages() {
+            return pack.messages.subList(from, to);
+        }
+
+        boolean isOrdinary() {
+            return pack.receiver.areOrdinary(messages());
+        }
+
+        boolean hasRolledBackAck() {
+            return pack.hasRolledBackAck(from, to);
+        }
+
+        /** Settles the messages that nobody has answered as acknowledged, and returns them. */
+        List<PackedMessage> claimAcks(Counters counters) {
+            return pack.claimAcks(from, to, counters);
+        }
+    }
+}
