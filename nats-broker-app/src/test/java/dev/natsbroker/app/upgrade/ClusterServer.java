@@ -21,6 +21,9 @@ import org.awaitility.Awaitility;
 public final class ClusterServer implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    /** So that both forms of the store change hands. */
+    private static final String ENCRYPTED = "S1";
+
     private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
 
     private final Process process;
@@ -32,14 +35,14 @@ public final class ClusterServer implements AutoCloseable {
         for (ClusterServer other : others) {
             routes.add("\"nats://127.0.0.1:" + other.port("Listening for route connections") + '"');
         }
-        Path file =
-                Files.writeString(folder.resolve(name + ".conf"), """
+        Path file = Files.writeString(folder.resolve(name + ".conf"), """
                 server_name: %s
                 listen: "127.0.0.1:-1"
                 http: "127.0.0.1:-1"
-                jetstream { store_dir: '%s' }
+                jetstream { store_dir: '%s' %s }
                 cluster { name: C1, listen: "127.0.0.1:-1", routes: %s }
-                """.formatted(name, folder.resolve(name), routes));
+                """.formatted(
+                name, folder.resolve(name), name.equals(ENCRYPTED) ? ", key: 'the key of one server'" : "", routes));
         log = Files.createTempFile(folder, name + '-', ".log");
         ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
         builder.command().addAll(List.of("-c", file.toString()));

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +48,8 @@ class RollingUpgradeTest {
     private final List<Future<?>> load = new ArrayList<>();
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
     private final Set<String> consumed = ConcurrentHashMap.newKeySet();
+    private final Set<String> fed = new HashSet<>();
+    private final Set<String> readFromFeed = new HashSet<>();
     private volatile boolean loaded = true;
 
     @TempDir
@@ -117,6 +120,7 @@ class RollingUpgradeTest {
 
     private void replace(int index, List<String> version, boolean isKilled) throws Exception {
         ClusterServer old = servers.get(index);
+        BatchReader reader = beginFeed(index);
         if (isKilled) {
             old.close();
         } else {
@@ -132,6 +136,47 @@ class RollingUpgradeTest {
         awaitHealthy();
         awaitProgress();
         assertThatItUnderstoodTheOthers(upgraded);
+        finishFeed(reader);
+    }
+
+    /** The server that is about to be replaced leaves a half-acknowledged batch to its successor. */
+    private BatchReader beginFeed(int leader) throws Exception {
+        int other = (leader + 1) % SERVERS;
+        try (RetryingClient client = new RetryingClient(servers, other)) {
+            makeLeader(client, "FEED", "S" + leader);
+            List<Request> burst = new ArrayList<>();
+            for (int i = 0; i < BATCH; i++) {
+                String text = "feed-" + fed.size();
+                fed.add(text);
+                burst.add(new Request("feed", "NATS/1.0\r\nNats-Msg-Id: " + text + "\r\n\r\n", text));
+            }
+            eventually(() -> {
+                if (client.request(burst).stream()
+                        .anyMatch(answer -> answer.body().contains("error"))) {
+                    throw new IOException("the feed has refused a message");
+                }
+                return true;
+            });
+        }
+        BatchReader reader = new BatchReader(servers.get(other), readFromFeed);
+        reader.beginBatch();
+        return reader;
+    }
+
+    private void finishFeed(BatchReader reader) throws Exception {
+        try (RetryingClient client = new RetryingClient(servers, 0)) {
+            eventually(() -> {
+                reader.goOn();
+                JsonNode info = client.api("CONSUMER.INFO.FEED.reader", "");
+                if (info.at("/ack_floor/stream_seq").asInt() < fed.size()) {
+                    throw new IOException("the feed is not acknowledged: " + info);
+                }
+                return true;
+            });
+        } finally {
+            reader.close();
+        }
+        assertThat(readFromFeed).isEqualTo(fed);
     }
 
     private static void assertThatItUnderstoodTheOthers(ClusterServer server) throws IOException {
@@ -160,6 +205,10 @@ class RollingUpgradeTest {
                     {"name":"MIRROR","mirror":{"name":"ORDERS"},"num_replicas":3}""");
             client.api("STREAM.CREATE.LATEST", """
                     {"name":"LATEST","sources":[{"name":"ORDERS"}],"num_replicas":3,"max_msgs":1,"duplicate_window":100000000}""");
+            client.api("STREAM.CREATE.FEED", """
+                    {"name":"FEED","subjects":["feed"],"num_replicas":3,"duplicate_window":3600000000000}""");
+            client.api("CONSUMER.CREATE.FEED.reader", """
+                    {"stream_name":"FEED","config":{"durable_name":"reader","ack_policy":"explicit","ack_wait":5000000000}}""");
             client.api("CONSUMER.CREATE.ORDERS.worker", """
                     {"stream_name":"ORDERS","config":{"durable_name":"worker","ack_policy":"explicit","ack_wait":2000000000}}""");
         }
