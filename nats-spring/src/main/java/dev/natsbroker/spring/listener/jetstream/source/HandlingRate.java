@@ -28,6 +28,8 @@ final class HandlingRate {
                 perPeriod = (taken - held) * PERIOD.toNanos() / elapsed;
                 startNanos = nowNanos;
                 taken = held;
+            } else if (taken - held > perPeriod) {
+                perPeriod = taken - held; // it has finished so many already
             }
             taken += messages;
         } finally {
