@@ -2,7 +2,7 @@
 
 All sides run at once, and take turns in each round, after rounds that are not measured; the results are medians. `server` and `app` are the
 CPU time per message in ns, of all servers and of the application. Kafka's defaults do not sync; `kafka-sync` syncs before each acknowledgement, as
-ours does. `kafka-share` reads with a share group, which tracks single messages as ours does. Kafka comes from Maven Central, in the version of its
+ours does. `kafka-share` reads with a share group, which tracks single messages as ours does. `ours-8000` reads with that prefetch. Kafka comes from Maven Central, in the version of its
 client on the class path. In the step `one` a thread waits for each acknowledgement, and in `threads` 32 do. A step is repeated until it has run for two
 seconds. Reading is timed without the reader's startup, its final commit and its shutdown. `--scale 2` should change no rate by more than a fifth.
 """
@@ -22,7 +22,7 @@ from compare import least_seconds, start_cluster, start_single
 from processor import cpu_seconds
 from servers import HOST, Failure, Workspace, add_selection, free_ports, selected, wait_until
 
-SIDES = ["kafka", "kafka-sync", "kafka-share", "ours"]
+SIDES = ["kafka", "kafka-sync", "kafka-share", "ours", "ours-8000"]
 WARM_UP = 4
 STEPS = ["write", "read", "each", "one", "threads"]
 MESSAGES = 500_000
@@ -87,10 +87,12 @@ def start_kafka(workspace, options, libraries, syncs):
 
 def start_side(workspace, side, options):
     """Returns the processes of the servers, and the application."""
-    if side == "ours":
-        servers = start_single(workspace, options.ours, side, "") if options.servers == 1 else start_cluster(workspace, options.ours, side, "", options.servers)
+    if side.startswith("ours"):
+        servers = start_single(workspace, options.ours, "ours", "") if options.servers == 1 else start_cluster(workspace, options.ours, "ours", "", options.servers)
         processes, port = [server.process for server in servers], servers[0].port
         classpath, application, properties = options.classpath, "LogApp", [f"--{each}" for each in options.property]
+        if side == "ours-8000":
+            properties.append("--nats.jetstream.listener.prefetch=8000")
         if options.partitions > 1:
             declaration = {"subjects": "log.{key}", "partition-by": "key", "partitions": options.partitions, "replicas": options.replicas}
             properties += [f"--nats.jetstream.streams.LOG.{name}={value}" for name, value in declaration.items()]
@@ -127,8 +129,9 @@ class Side:
         return figures
 
     def _has(self, step):
-        """A share group has one way to read, and changes nothing for a producer. A sync changes nothing for a reader."""
-        return step in {"kafka-share": ["read"], "kafka-sync": ["write", "one", "threads"]}.get(self.name, STEPS)
+        """A share group has one way to read, and changes nothing for a producer. A sync changes nothing for a reader, nor a prefetch for a writer."""
+        steps = {"kafka-share": ["read"], "kafka-sync": ["write", "one", "threads"], "ours-8000": ["read", "each"]}
+        return step in steps.get(self.name, STEPS)
 
     def _repeat(self, step, log, count):
         """Returns the number of messages, and how far the clocks have moved."""
