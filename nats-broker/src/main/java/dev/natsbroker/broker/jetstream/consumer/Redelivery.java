@@ -159,8 +159,8 @@ final class Redelivery {
 
     /** Called when a pending or exhausted message was removed from the stream. */
     void gone(int entry) {
-        pending.convertRuns(); // later, that could reuse the handle, which a caller that is reading the message still
-        // has
+        // A later conversion could reuse the handle while a caller that is reading the message still has it.
+        pending.convertRuns();
         if (entry >= pending.limit() || !pending.isUsed(entry)) {
             return; // it was damaged, and the read has removed it
         }
