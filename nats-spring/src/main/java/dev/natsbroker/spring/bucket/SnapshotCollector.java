@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.bucket;
 
+import dev.natsbroker.spring.NatsClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import java.util.function.LongSupplier;
  * lost; this class fails instead. One thread at a time adds entries, and does not wake the one that waits.
  */
 final class SnapshotCollector<T> {
+    private static final NatsClock CLOCK = NatsClock.system();
+
     private final List<T> entries = new ArrayList<>();
     private final CountDownLatch end = new CountDownLatch(1);
 
@@ -26,13 +29,13 @@ final class SnapshotCollector<T> {
      * @throws IOException if the timeout elapses
      */
     List<T> await(Duration timeout, LongSupplier progress) throws IOException, InterruptedException {
-        lastNanos = System.nanoTime();
+        lastNanos = CLOCK.nanoTime();
         long before = progress.getAsLong();
         while (!end.await(nanosLeft(timeout), TimeUnit.NANOSECONDS)) {
             long now = progress.getAsLong();
             if (now > before) {
                 before = now;
-                lastNanos = System.nanoTime();
+                lastNanos = CLOCK.nanoTime();
             } else if (nanosLeft(timeout) <= 0) {
                 throw new IOException(
                         "No further entry arrived within " + timeout + " after " + entries.size() + " entries");
@@ -42,14 +45,14 @@ final class SnapshotCollector<T> {
     }
 
     private long nanosLeft(Duration timeout) {
-        return lastNanos + timeout.toNanos() - System.nanoTime();
+        return lastNanos + timeout.toNanos() - CLOCK.nanoTime();
     }
 
     /** Ignores an entry that follows the end. */
     void add(T entry) {
         if (end.getCount() > 0) {
             entries.add(entry);
-            lastNanos = System.nanoTime();
+            lastNanos = CLOCK.nanoTime();
         }
     }
 

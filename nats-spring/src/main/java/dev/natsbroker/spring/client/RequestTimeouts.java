@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client;
 
+import dev.natsbroker.spring.NatsClock;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * within a few milliseconds, so only those that are still open at the next sweep get a timer. Thread-safe.
  */
 public final class RequestTimeouts {
+    private static final NatsClock CLOCK = NatsClock.system();
     private static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final Executor AT_NEXT_SWEEP =
             CompletableFuture.delayedExecutor(SWEEP_NANOS, TimeUnit.NANOSECONDS, Runnable::run);
@@ -30,7 +32,7 @@ public final class RequestTimeouts {
         if (nanos <= SWEEP_NANOS) {
             return reply.orTimeout(nanos, TimeUnit.NANOSECONDS);
         }
-        RECENT.add(new Request(reply, System.nanoTime() + nanos));
+        RECENT.add(new Request(reply, CLOCK.nanoTime() + nanos));
         if (!IS_SWEEP_DUE.get() && IS_SWEEP_DUE.compareAndSet(false, true)) {
             AT_NEXT_SWEEP.execute(RequestTimeouts::sweep);
         }
@@ -43,7 +45,7 @@ public final class RequestTimeouts {
         for (int left = RECENT.size(); left > 0; left--) {
             Request request = RECENT.remove();
             if (!request.reply.isDone()) {
-                var unused = request.reply.orTimeout(request.deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                var unused = request.reply.orTimeout(request.deadline - CLOCK.nanoTime(), TimeUnit.NANOSECONDS);
             }
         }
     }
