@@ -101,6 +101,7 @@ class RunsTest {
             } else {
                 doSomethingUsual();
             }
+            fixture.advance(Duration.ZERO); // a timer that is due at once would otherwise fire at any time
             List<String> seen = new ArrayList<>(reader.transcript);
             reader.transcript.clear();
             List<byte[]> log = fixture.journal().effects;
