@@ -354,15 +354,23 @@ public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerCons
             throws IOException, JetStreamApiException {
         filters.forget();
         Step<ConsumerConfiguration, ConsumerInfo> create = each -> jetStream.createConsumer(listener.stream(), each);
+        WantedConsumer best = withPrefetch.equals(wanted) || inheritsMaxAckPending(jetStream) ? wanted : withPrefetch;
         try {
-            return sendBest(withPrefetch, null, withPrefetch.created(connection.createInbox()), create);
+            return sendBest(best, null, best.created(connection.createInbox()), create);
         } catch (JetStreamApiException e) {
-            if (withPrefetch.equals(wanted) || e.getApiErrorCode() != ErrorCodes.MAX_ACK_PENDING_EXCEEDED) {
+            if (best.equals(wanted) || e.getApiErrorCode() != ErrorCodes.MAX_ACK_PENDING_EXCEEDED) {
                 throw e;
             }
             log.info("The {} gets a max_ack_pending below its prefetch: {}", settings.describe(), e.getMessage());
             return sendBest(wanted, null, wanted.created(connection.createInbox()), create);
         }
+    }
+
+    /** A stream's limit for its consumers is also their default, so a value of our own could only be lower. */
+    private boolean inheritsMaxAckPending(JetStreamManagement jetStream) throws IOException, JetStreamApiException {
+        var limits =
+                jetStream.getStreamInfo(settings.stream()).getConfiguration().getConsumerLimits();
+        return limits != null && limits.getMaxAckPending() > 0;
     }
 
     @Override
