@@ -263,14 +263,18 @@ final class ConsumerFeed implements Recovery.Target {
         allowGrowth(info.getConsumerConfiguration());
     }
 
-    /** Without acknowledgements, a crash loses the messages that are held. With limited deliveries, a stop uses up one of each. */
+    /**
+     * Without acknowledgements, a crash loses the messages that are held. Without progress signals, their ack wait ends when the listener slows down.
+     * With limited deliveries, a stop uses up one of each.
+     */
     private void allowGrowth(ConsumerConfiguration configuration) {
         Capacity capacity = shared.capacity();
         long max = partition == null
-                ? Capacity.grownMaxOf(MessageKeyOrder.maxAckPendingOf(configuration))
+                ? capacity.grownMaxOf(MessageKeyOrder.maxAckPendingOf(configuration))
                 : capacity.grownMaxOfPartitions(shared.run().all().size());
         boolean mayGrow = shared.parts().hasDefaultPrefetch()
                 && JetStreamConsumption.isAcknowledged(consumer, settings)
+                && settings.progress()
                 && configuration.getMaxDeliver() <= 0;
         capacity.growUpTo(mayGrow ? max : 0, shared.parts().clock().nanoTime());
     }

@@ -33,11 +33,16 @@ class PrefetchTest {
     }
 
     private JetStreamListenerContainer start(ConsumerSettings.Builder consumer, Observer observer) {
+        return start(consumer, fixture.settings(), observer);
+    }
+
+    private JetStreamListenerContainer start(
+            ConsumerSettings.Builder consumer, ListenerSettings.Builder settings, Observer observer) {
         AtomicReference<JetStreamListenerContainer> own = new AtomicReference<>();
         JetStreamListenerContainer listener = fixture.container(
                 nats.connectionFactory(),
                 consumer,
-                fixture.settings(),
+                settings,
                 (message, ack) -> observer.holds(own.get().getJetStreamState().inFlight()));
         own.set(listener);
         listener.setDefaultPrefetch(true);
@@ -83,8 +88,22 @@ class PrefetchTest {
         assertThat(most).hasValueBetween(1, USUAL);
     }
 
+    @Test
+    void shouldNotGrowWhereTheAckWaitOfHeldMessagesIsNotExtended() throws Exception {
+        fixture.createStream().publishNumbers(MANY);
+        AtomicInteger most = new AtomicInteger();
+
+        start(
+                fixture.consumerSettings(),
+                fixture.settings().progress(false),
+                held -> most.accumulateAndGet(held, Math::max));
+
+        fixture.awaitAllAcknowledged(MANY);
+        assertThat(most).hasValueBetween(1, USUAL);
+    }
+
     @ParameterizedTest(name = "prefetch {0}, own limit {1}, limit of the stream {2}: {3}")
-    @CsvSource({"8000,,0,8000", "800,,0,1000", "8000,50,0,50", "8000,,2000,2000"})
+    @CsvSource({"8000,,0,8000", "800,,0,1000", "8000,50,0,50", "8000,,2000,2000", "2000,,50000,50000"})
     void shouldCreateAConsumerThatAllowsTheWholePrefetchIfItMay(int prefetch, Integer own, int ofStream, long expected)
             throws Exception {
         fixture.management()

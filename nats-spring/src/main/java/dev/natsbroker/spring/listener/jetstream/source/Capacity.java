@@ -49,9 +49,10 @@ public final class Capacity {
         this.limit = prefetch;
     }
 
-    /** The most that a fast listener may hold of a consumer. If it gets stuck, a tenth of the consumer's limit is left for other instances. */
-    public static long grownMaxOf(long maxAckPending) {
-        return maxAckPending <= 0 ? GROWN_MAX : Math.min(GROWN_MAX, maxAckPending - maxAckPending / 10);
+    /** The most that a fast listener may hold of a consumer. If it gets stuck, another instance can still occupy its handlers. */
+    public long grownMaxOf(long maxAckPending) {
+        long forOthers = Math.max(maxAckPending / 10, least);
+        return maxAckPending <= 0 ? GROWN_MAX : Math.min(GROWN_MAX, maxAckPending - forOthers);
     }
 
     /** The same for partitions. */
@@ -108,6 +109,11 @@ public final class Capacity {
     /** Whether there are so many unused places that the handlers could run out of messages. */
     boolean isNeededByHandlers(int unused) {
         return unused > 0 && limit - unused < least;
+    }
+
+    /** Whether it holds less than a batch, as it can after it has shrunk. */
+    boolean lacksBatch() {
+        return held.get() < batchSize;
     }
 
     /** May be negative. */

@@ -285,8 +285,9 @@ public final class PullSource implements MessageSource {
 
     private void pullIfDue() {
         int outstanding = window.messages();
+        boolean takesAnyRoom = outstanding == 0 && (cutShort || capacity.lacksBatch());
         boolean isDue = share == null
-                ? capacity.free() - outstanding >= (cutShort && outstanding == 0 ? 1 : capacity.threshold())
+                ? capacity.free() - outstanding >= (takesAnyRoom ? 1 : capacity.threshold())
                 : outstanding == 0;
         if (isDue) {
             pullIfRoom();

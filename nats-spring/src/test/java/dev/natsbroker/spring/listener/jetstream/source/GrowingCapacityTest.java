@@ -52,16 +52,23 @@ class GrowingCapacityTest {
         "50, 20000, 500"
     })
     void shouldGrowForOneConsumerWithinItsLimit(long maxAckPending, int messages, int expected) {
-        capacity.growUpTo(Capacity.grownMaxOf(maxAckPending), nowNanos);
+        capacity.growUpTo(capacity.grownMaxOf(maxAckPending), nowNanos);
 
         handle(messages, SMALL);
 
         assertThat(capacity.free()).isEqualTo(expected);
     }
 
+    @ParameterizedTest(name = "{0} threads with batches of {1}: {2}")
+    @CsvSource({"1, 100, 900", "1, 300, 700", "4, 100, 600", "1, 500, 500"})
+    void shouldLeaveAnotherInstanceABatchForEachThread(int concurrency, int batchSize, long expected) {
+        assertThat(new Capacity(PREFETCH, concurrency, batchSize, held).grownMaxOf(1_000))
+                .isEqualTo(expected);
+    }
+
     @Test
     void shouldShrinkBeforeTheNextRequestOfAListenerThatHasBecomeSlow() {
-        capacity.growUpTo(Capacity.grownMaxOf(-1), nowNanos);
+        capacity.growUpTo(capacity.grownMaxOf(-1), nowNanos);
         handle(20_000, SMALL);
         capacity.noteArrival(1_000, 1_000L * SMALL, nowNanos);
         held.set(400);
