@@ -50,7 +50,7 @@ public final class HeldPack<D extends Delivery> {
         lock.lock();
         try {
             if (deliveries.isEmpty()) {
-                deliveries = new ArrayList<>(Collections.nCopies(messages.size(), null));
+                deliveries = new ArrayList<@Nullable D>(Collections.<@Nullable D>nCopies(messages.size(), null));
             }
             D delivery = deliveries.get(index);
             if (delivery == null) {
