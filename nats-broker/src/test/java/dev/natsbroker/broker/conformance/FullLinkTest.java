@@ -490,8 +490,11 @@ class FullLinkTest {
         pair.line.freeze();
         String wanted = "{'deliver_subject':'" + flow.subject + "','window_size':33554432}";
         ask(flow.publisher, "STREAM.SNAPSHOT.S", "nobody", wanted);
-        awaitFull(pair.near);
-        awaitPause(pair.near);
+        // The sockets can take a part of the backlog after the snapshot has paused, which sends more only after an
+        // acknowledgement.
+        awaitFull(pair.near, BUDGET, flow::publish);
+        assertServesLocalClients(pair.near);
+        awaitFull(pair.near, BUDGET, flow::publish);
 
         pair.near.advance(Duration.ofSeconds(6));
         assertServesLocalClients(pair.near);
@@ -601,8 +604,16 @@ class FullLinkTest {
         awaitFull(server, BUDGET);
     }
 
-    /** Waits until the backlog has stopped growing for longer than any brief stall. Its buffers are at least half filled. */
     private static void awaitFull(EmbeddedServer server, long budget) {
+        awaitFull(server, budget, () -> {});
+    }
+
+    /**
+     * Waits until the backlog has stopped growing for longer than any brief stall. Its buffers are at least half filled.
+     *
+     * @param addMore is called while the backlog stands still below the budget
+     */
+    private static void awaitFull(EmbeddedServer server, long budget, Runnable addMore) {
         AtomicLong last = new AtomicLong();
         AtomicLong changedNanos = new AtomicLong();
         Await.until("a full link", () -> {
@@ -611,9 +622,12 @@ class FullLinkTest {
             if (last.getAndSet(pending) != pending) {
                 changedNanos.set(System.nanoTime());
             }
-            return pending > budget / 2
-                    && isShortOfMemory(server)
-                    && System.nanoTime() - changedNanos.get() > 50_000_000;
+            boolean standsStill = System.nanoTime() - changedNanos.get() > 50_000_000;
+            boolean isFull = pending > budget / 2 && isShortOfMemory(server);
+            if (standsStill && !isFull && pending > 0) {
+                addMore.run();
+            }
+            return standsStill && isFull;
         });
     }
 
