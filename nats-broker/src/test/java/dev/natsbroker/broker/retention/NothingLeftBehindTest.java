@@ -61,6 +61,8 @@ class NothingLeftBehindTest {
             "LeafNodes.closed",
             "LinkLosses.disconnected",
             "LinkLosses.links",
+            "LogIndex.members",
+            "LogIndex.terms",
             "Manifest.folders",
             "MatchCache.table",
             "Timers.queue");
