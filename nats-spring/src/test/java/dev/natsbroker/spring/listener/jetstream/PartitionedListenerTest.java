@@ -185,12 +185,12 @@ class PartitionedListenerTest {
                 fixture.consumerSettings(),
                 fixture.settings().prefetch(prefetch),
                 (message, ack) -> {
+                    JetStreamListenerContainer own = Objects.requireNonNull(listener.get());
+                    if (most.get() == 0) {
+                        await().until(() -> own.getJetStreamState().inFlight() >= prefetch);
+                    }
                     fixture.connection().RTT(); // lets the requests be served
-                    most.accumulateAndGet(
-                            Objects.requireNonNull(listener.get())
-                                    .getJetStreamState()
-                                    .inFlight(),
-                            Math::max);
+                    most.accumulateAndGet(own.getJetStreamState().inFlight(), Math::max);
                     noting.onMessage(message, ack);
                 }));
         Objects.requireNonNull(listener.get()).start();
