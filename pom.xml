@@ -75,12 +75,12 @@
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
     <paho.version>1.2.5</paho.version>
     <!-- The release train for this Spring Boot. -->
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
     <avro.version>1.12.2</avro.version>
-    <debezium.version>3.7.1.Final</debezium.version>
+    <debezium.version>3.8.0.Final</debezium.version>
     <cloudevents.version>5.1.0</cloudevents.version>
     <!-- Only samples/flink has these two. -->
-    <flink.version>2.3.0</flink.version>
+    <flink.version>2.3.1</flink.version>
     <flink-connector-nats.version>2.1.4</flink-connector-nats.version>
     <apiguardian.version>1.1.2</apiguardian.version>
     <!-- The artifact and version that jnats has, so that an application with both gets one copy. -->
@@ -103,8 +103,8 @@
     <oldest-reactor-netty.version>1.3.10</oldest-reactor-netty.version>
 
     <!-- Test and analysis tools. -->
-    <archunit.version>1.5.0</archunit.version>
-    <blockhound.version>1.0.15.RELEASE</blockhound.version>
+    <archunit.version>1.5.1</archunit.version>
+    <blockhound.version>1.0.18.RELEASE</blockhound.version>
     <errorprone.version>2.52.0</errorprone.version>
     <helm-java.version>0.0.21</helm-java.version>
     <!-- Only .ci/fuzz fetches it. -->
@@ -116,7 +116,7 @@
     <!-- The last version under the Apache License; the Boot BOM names a later one. Only tests use it. -->
     <liquibase.version>4.33.0</liquibase.version>
     <opentelemetry-javaagent.version>2.34.0</opentelemetry-javaagent.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <restrict-imports.version>3.0.2</restrict-imports.version>
     <!-- The Boot BOM names 7.1.0, which could not be resolved from Maven Central. Only the test of AOT processing uses it. -->
