@@ -27,7 +27,7 @@ class ManualLengthTest {
     void shouldKeepTheWholeManualShort() throws IOException {
         assertThat(wordsToDepth(Integer.MAX_VALUE))
                 .as("words of guide, reference and internals" + REMEDY)
-                .isLessThanOrEqualTo(117_000);
+                .isLessThanOrEqualTo(116_500);
     }
 
     private static long wordsToDepth(int depth) throws IOException {
