@@ -216,6 +216,8 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
 
     private void read() {
         moveTo(Step.READING);
+        // A link shows that it is full only after the flush, and the next read can return before the batch ends.
+        context.lane().endBatch();
         entry.ask(consumers -> {
                     consumers.requireThere();
                     StreamStore store = consumers.stream().store();
