@@ -45,7 +45,7 @@ public final class ClientHeap {
         if (connection.isClosing()) {
             return;
         }
-        address = connection.ip();
+        address = connection.ip().intern(); // one copy for all connections of a host
         connectionBytes = CONNECTION_BYTES
                 + (hasTls ? LAYER_BYTES : 0)
                 + (connection.type() == ConnectionType.STANDARD ? 0 : LAYER_BYTES);

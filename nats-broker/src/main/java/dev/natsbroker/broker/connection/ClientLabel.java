@@ -20,8 +20,7 @@ final class ClientLabel {
     private final ConnectionType type;
     private final @Nullable WebRequest web;
     private boolean awaitsAddress;
-    private @Nullable String software;
-    private @Nullable String name;
+    private ConnectOptions options = ConnectOptions.DEFAULTS;
     private @Nullable String user;
     private volatile boolean identified;
     private volatile @Nullable String text;
@@ -52,13 +51,12 @@ final class ClientLabel {
     }
 
     /** Records the client's first authentication; later calls have no effect. */
-    void identify(ConnectOptions options, String account, @Nullable String userName) {
+    void identify(ConnectOptions first, String account, @Nullable String userName) {
         if (identified) {
             return;
         }
-        software = software(options);
-        name = options.name();
-        String login = login(options, userName);
+        options = first;
+        String login = login(first, userName);
         user = login == null ? null : account + "/" + login;
         identified = true;
     }
@@ -125,7 +123,7 @@ final class ClientLabel {
                 .append(id)
                 .append(" - ");
         if (withIdentity) {
-            quote(label, software);
+            quote(label, software(options));
             quote(label, user);
         }
         return label.toString();
@@ -143,6 +141,7 @@ final class ClientLabel {
         if (!identified) {
             return address;
         }
+        String name = options.name();
         return (name != null && !name.isEmpty() ? Subjects.quote(name) + " at " : "")
                 + address
                 + (user == null ? "" : " as " + Subjects.quote(user));

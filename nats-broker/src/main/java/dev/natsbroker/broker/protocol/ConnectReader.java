@@ -76,8 +76,8 @@ public final class ConnectReader {
                 flag(fields, "no_responders", previous.noResponders()),
                 number(fields, "protocol", previous.protocol()),
                 text(fields, "name", previous.name()),
-                text(fields, "lang", previous.lang()),
-                text(fields, "version", previous.version()),
+                shared(text(fields, "lang", previous.lang())),
+                shared(text(fields, "version", previous.version())),
                 text(fields, "user", previous.user()),
                 text(fields, "pass", previous.pass()),
                 text(fields, "auth_token", previous.authToken()),
@@ -86,6 +86,11 @@ public final class ConnectReader {
                 text(fields, "sig", previous.sig()),
                 text(fields, "proxy_sig", previous.proxySig()),
                 previous.accountGiven() || newAccount || (account != null && !account.isEmpty()));
+    }
+
+    /** Thousands of connections name the same client library. */
+    private static @Nullable String shared(@Nullable String text) {
+        return text == null ? null : text.intern();
     }
 
     private static boolean flag(Map<String, Object> fields, String name, boolean otherwise) {
