@@ -58,6 +58,7 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
     private ReservedPort port;
     private Path store;
     private boolean hasAckV2;
+    private int maxAckPending;
     private NatsBroker broker;
     private @Nullable Connection client;
 
@@ -73,6 +74,13 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
     /** A broker whose time stands still until a test moves it. Its streams are best kept in memory. */
     public static BrokerFixture inVirtualTime() {
         return new BrokerFixture(new ManualClock(Instant.parse("2026-01-01T00:00:00Z")));
+    }
+
+    /** A broker in real time that allows no consumer a higher {@code max_ack_pending}. */
+    public static BrokerFixture withMaxAckPending(int limit) {
+        BrokerFixture fixture = new BrokerFixture();
+        fixture.maxAckPending = limit;
+        return fixture;
     }
 
     @Override
@@ -265,7 +273,10 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
                         .identity(identity -> identity.featureFlags(Map.of(ACK_V2, hasAckV2)))
                         // Clients answer in real time: jumps of the clock must not make them look dead.
                         .timing(timing -> timing.pingInterval(Duration.ofDays(365)))
-                        .jetStream(jetStream -> jetStream.enabled(true).storeDirectory(store))
+                        .jetStream(jetStream -> jetStream
+                                .enabled(true)
+                                .storeDirectory(store)
+                                .limits(limits -> limits.maxAckPending(maxAckPending)))
                         .build())
                 .intercept((channel, client) -> {
                     channels.add(channel);
