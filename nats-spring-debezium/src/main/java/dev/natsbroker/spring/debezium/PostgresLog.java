@@ -37,7 +37,7 @@ final class PostgresLog implements ChangeLog {
     private static final Logger log = LoggerFactory.getLogger(PostgresLog.class);
     private static final Duration SILENCE_MIN = Duration.ofMinutes(1);
 
-    private static final String TESTED_DEBEZIUM = "3.8.0.Final";
+    private static final String TESTED_DEBEZIUM = "3.7.1.Final";
     private static final String UNDEFINED_OBJECT = "42704";
 
     // The members of the connector's offsets.
