@@ -81,7 +81,7 @@
     <debezium.version>3.7.1.Final</debezium.version>
     <cloudevents.version>5.1.0</cloudevents.version>
     <!-- Only samples/flink has these two. -->
-    <flink.version>2.3.1</flink.version>
+    <flink.version>2.3.0</flink.version>
     <flink-connector-nats.version>2.1.4</flink-connector-nats.version>
     <apiguardian.version>1.1.2</apiguardian.version>
     <!-- The artifact and version that jnats has, so that an application with both gets one copy. -->
