@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -323,6 +324,8 @@ class TlsModesTest {
                 next.readLine();
                 assertThat(next.startTls(trusting).ping()).isEqualTo("PONG\r\n");
             }
+            // The loop of the first rejected connection writes it, and the next client may be on another.
+            Await.until("the warning", () -> server.log().stream().anyMatch(line -> line.contains("rate limiting")));
             assertThat(server.log())
                     .filteredOn(line -> line.contains("rate limiting"))
                     .containsExactly("[WRN] Rejected 2 connections due to TLS rate limiting");
