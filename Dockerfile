@@ -1,7 +1,7 @@
 # Builds the server's container image from a clone: docker build -t nats-broker .
 #   docker run -p 4222:4222 -v nats:/data nats-broker -js
 ARG BUILD_IMAGE=maven:3-eclipse-temurin-25
-ARG NODE_IMAGE=node:22-slim
+ARG NODE_IMAGE=node:26-slim
 ARG DEBIAN_IMAGE=debian:stable-slim
 # scratch gets the C library and a shell from DEBIAN_IMAGE; any other base needs its own.
 ARG BASE_IMAGE=scratch

@@ -49,7 +49,7 @@
   <properties>
     <!-- Where the source can be had; a release names it. -->
     <release.scm>not-published</release.scm>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed so that two builds of the same commit give the same bytes. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
@@ -587,10 +587,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
@@ -875,14 +875,13 @@
       </build>
     </profile>
     <!--
-      Error Prone needs JDK 21 and NullAway's JSpecify mode JDK 22 to run, whatever release they compile for; an older
-      JDK builds and tests without them. .mvn/jvm.config opens the compiler to them, and turns off the optimizing
-      JIT compiler, which does not pay off before Maven's JVM exits.
+      Error Prone and NullAway are in a profile, so that a build that only wants the artifacts can save their time with -P '!analysis'.
+      .mvn/jvm.config opens the compiler to them, and turns off the optimizing JIT compiler, which does not pay off before Maven's JVM exits.
     -->
     <profile>
       <id>analysis</id>
       <activation>
-        <jdk>[22,)</jdk>
+        <jdk>[25,)</jdk>
       </activation>
       <build>
         <pluginManagement>

@@ -34,7 +34,7 @@ build_once() {
 }
 
 prepare_build() {
-  command -v mvn >/dev/null || fail "$jar is missing, and there is no Maven to build it with: install Maven 3.8 or later"
+  command -v mvn >/dev/null || fail "$jar is missing, and there is no Maven to build it with: install Maven 3.10 or later"
   [ -x "$java_home/bin/javac" ] || fail "the Java in $java_home cannot compile, which the build needs: install a JDK, or set JAVA_HOME to one"
   mkdir -p "${server%/*}" && [ -w "${server%/*}" ] || fail "the build needs to write to ${server%/*}"
 }

@@ -84,16 +84,14 @@ need() {
   provide "$@" || skip "needs ${missing[*]}: install that, or run as root with CI=true"
 }
 
-# The console needs a newer Node.js than Debian 12 has.
 need_node() {
-  has_node || install_from_conda node 'nodejs>=22.12' || install_packages nodejs npm || true
+  has_node || install_from_conda node 'nodejs>=26' || true
   hash -r
-  has_node || fail "Node.js 20.19, 22.12 or later is needed, with npm: install it"
+  has_node || fail "Node.js 26 or later is needed, with npm: install it, or micromamba to fetch it"
 }
 
 has_node() {
-  command -v npm >/dev/null &&
-    node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.exit(a > 22 || a == 22 && b >= 12 || a == 20 && b >= 19 ? 0 : 1)'
+  command -v npm >/dev/null && node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)'
 }
 
 # Prints the home of the java on the PATH if that is the shim of a version manager, or the stub of macOS.
@@ -103,40 +101,51 @@ home_behind_shim() {
   java -XshowSettings:properties -version </dev/null 2>&1 | sed -n 's/^  *java\.home = //p' || true
 }
 
-# Prints the home of the newest JDK (not JRE) whose major version is from $1 to $2, or nothing.
+# Prints the home of a JDK (not JRE) of version 25, or nothing.
 find_jdk() {
-  local home major
+  local home
   for home in ${JAVA_HOME:+"$JAVA_HOME"} /usr/lib/jvm/* /opt/java/* /opt/jdk* "$HOME"/.sdkman/candidates/java/* "$cache/jdk/lib/jvm" "$(home_behind_shim)"; do
-    [[ -x $home/bin/javac && -r $home/release && ! -L $home ]] || continue
-    major=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release")
-    if ((${major:-0} >= $1 && ${major:-0} <= $2)); then echo "$major $home"; fi
-  done | sort -rn -s -k 1,1 | sed -n '1s/^[0-9]* //p'
+    if [[ -x $home/bin/javac && ! -L $home ]] && grep -qs '^JAVA_VERSION="25[."]' "$home/release"; then echo "$home" && return; fi
+  done
 }
 
-# Sets jdk17, the oldest version that the server runs on.
-need_jdk17() {
-  [[ -n $(find_jdk 17 17) ]] || install_packages openjdk-17-jdk-headless || true
-  jdk17=$(find_jdk 17 17)
-  [[ -n $jdk17 ]] || fail "JDK 17 is needed: install it, or run as root with CI=true"
-}
-
-# Sets newest to a JDK of version $1 or later, or returns 1.
-provide_jdk() {
-  if [[ -z $(find_jdk "$1" 999) || $(find_jdk "$1" 999) == "$cache"/* ]] && may_install; then
-    install_from_conda jdk openjdk=25 || true
-  fi
-  newest=$(find_jdk "$1" 999)
-  [[ -n $newest ]]
-}
-
+# Sets jdk to the oldest version that the server runs on, which is also that of its archives and images.
 need_jdk() {
-  provide_jdk "$1" || skip "needs JDK $1 or later: install it, or run as root with CI=true and micromamba"
+  if [[ -z $(find_jdk) || $(find_jdk) == "$cache"/* ]]; then install_from_conda jdk openjdk=25 || true; fi
+  jdk=$(find_jdk)
+  [[ -n $jdk ]] || fail "JDK 25 is needed: install it, or micromamba to fetch it"
 }
 
-# Runs Maven on the JDK $1.
+# Neither Debian nor conda-forge has this version, so it comes from Maven Central.
+need_maven() {
+  local version=3.10.3 work
+  local sha512=7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de0350eb484b8e905c9b4b0058b9a14086293fed788599b593a3c16ff
+  ! has_maven || return 0
+  PATH=$cache/maven/bin:$PATH
+  ! has_maven || return 0
+  provide curl || fail "Maven 3.10 or later is needed: install it, or curl to fetch it"
+  echo "ci: installing Maven into $cache/maven" >&2
+  mkdir -p "$cache"
+  work=$(mktemp -d "$cache/maven.XXXXXX")
+  curl -fsSL --retry 3 -o "$work/archive" "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$version/apache-maven-$version-bin.tar.gz" &&
+    sha512sum --check --status - <<<"$sha512  $work/archive" && tar -xzf "$work/archive" -C "$work" &&
+    rm -rf "$cache/maven" && mv "$work/apache-maven-$version" "$cache/maven" || true
+  rm -rf "$work"
+  hash -r
+  has_maven || fail "Maven 3.10 or later is needed, and could not be downloaded: install it"
+}
+
+has_maven() {
+  [[ $(JAVA_HOME=$jdk mvn -B --version 2>/dev/null) =~ Apache\ Maven\ (3\.[1-9][0-9]|[4-9])\. ]]
+}
+
+# Runs Maven as a user does, after need_jdk.
+maven_with_analysis() {
+  command -v mvn >/dev/null || need_maven
+  JAVA_HOME=$jdk PATH=$jdk/bin:$PATH mvn -B -ntp "$@"
+}
+
+# The same without Error Prone and NullAway, which the check analysis runs once for all.
 maven() {
-  local home=$1
-  shift
-  provide mvn=maven || fail "Maven 3.8 or later is needed: install it, or run as root with CI=true"
-  JAVA_HOME=$home PATH=$home/bin:$PATH mvn -B -ntp "$@"
+  maven_with_analysis -P '!analysis' "$@"
 }

@@ -15,7 +15,7 @@ declare -A modules_of_suite=(
 )
 suites=("${tags[@]}" starter autoconfigure integrations samples helm)
 # In the order of the run.
-external=(scripts site alerts manual "${suites[@]}" newest-jdk newest-postgres archives launcher manual-commands sample-script flink javascript-client status-page browser console chart image faults
+external=(scripts site alerts manual "${suites[@]}" server-jvm newest-postgres archives launcher manual-commands sample-script flink javascript-client status-page browser console chart image faults
   crlf locale arm windows gradle rollback released-programs release)
 all=(quick analysis full "${external[@]}")
 

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # check.sh sets cache and jdk17
+# shellcheck shell=bash disable=SC2154 # check.sh sets cache and jdk
 # The build of a release's commit, from which .ci/record-release takes what it records, and .ci/check-rollback the last release. It stays in the cache.
 
 # Sets released to a checkout of the commit $1.
@@ -20,7 +20,7 @@ build_release() {
   [[ ! -f $released/.git/compiled ]] || return 0
   (
     cd "$released" &&
-      MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1" maven "$jdk17" -q package dependency:build-classpath -Dmdep.outputFile=target/class-path.txt \
+      MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1" maven -q package dependency:build-classpath -Dmdep.outputFile=target/class-path.txt \
         -Dsurefire.includes=none -Dtest.kotlin.phase=process-test-classes -Dkotlin.compiler.daemon=false -Denforcer.skip -Dmaven.antrun.skip \
         -Dmaven.source.skip -Dmaven.javadoc.skip -Dlicense.skipAddThirdParty -Dassembly.skipAssembly -Dspring-boot.repackage.skip
   ) && touch "$released/.git/compiled"

@@ -55,7 +55,7 @@ report() {
     [[ ! -s $results/$name.skipped ]] || sed "s/^/check $name: /" "$results/$name.skipped" >>"$results/skipped"
   done
   if [[ -d $results/tests ]]; then
-    "$jdk17/bin/java" .ci/TestReport.java "$results/tests" "$results/skipped" || failed+=("the report on the tests")
+    "$jdk/bin/java" .ci/TestReport.java "$results/tests" "$results/skipped" || failed+=("the report on the tests")
   fi
   [[ ${#failed[@]} -eq 0 ]] || verdict="FAILED (${failed[*]})"
   if [[ -s $results/skipped ]]; then

@@ -19,7 +19,7 @@ jobs:
       image: debian:12
       options: --privileged --init --volume /dev:/dev
     steps:
-      - run: apt-get update && apt-get install -y bzip2 ca-certificates curl git maven openjdk-17-jdk-headless procps python3 unzip xz-utils
+      - run: apt-get update && apt-get install -y bzip2 ca-certificates curl git procps python3 unzip xz-utils
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # some checks build the last release
@@ -27,10 +27,10 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 25 # the scripts find Debian's 17 beside it
+          java-version: 25
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
       - env:
           COMMANDS: ${{ inputs.commands }}

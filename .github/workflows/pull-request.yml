@@ -53,10 +53,10 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - run: .ci/check-quick
         shell: bash

@@ -20,10 +20,10 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 25 # for the runtime; the runner's own 17 compiles
+          java-version: 25
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - run: |
           sudo chown -R root: .
           sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "RELEASE_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" CI=true \

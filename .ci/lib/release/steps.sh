@@ -10,13 +10,13 @@ require() {
   provide "$@" || fail "needs ${missing[*]}: install that, or run as root with CI=true"
 }
 
-# Sets jdk25 and processors.
+# Sets jdk and processors.
 check_machine() {
   [[ $(uname -sm) == 'Linux x86_64' && $(id -u) -eq 0 ]] || fail "the images need root, on Debian or Ubuntu for x86-64"
   require buildah zip apt-get=apt
   [[ -r $debian_keyring ]] || install_packages debian-archive-keyring || fail "needs debian-archive-keyring: install that"
   command -v helm >/dev/null || install_from_conda helm kubernetes-helm || fail "needs helm: install it, or micromamba to fetch it"
-  provide_jdk 25 && jdk25=$(find_jdk 25 25) && [[ -n $jdk25 ]] || fail "needs JDK 25, for the runtime: install it"
+  need_jdk
   "$tools/isolated" true || fail "the images need user, mount, network and process namespaces"
   processors=(amd64)
   [[ $mode != --without-arm64 ]] || return 0
@@ -37,14 +37,15 @@ package_chart() {
 build_modules() {
   local modules
   modules=$(python3 "$tools/central.py" modules)
-  maven "$jdk17" -Prelease -DskipTests -Dexecutable.phase=none "-Drelease.scm=$RELEASE_URL" -pl "$modules,nats-broker-app" -am package \
+  maven -Prelease -DskipTests -Dexecutable.phase=none "-Drelease.scm=$RELEASE_URL" -pl "$modules,nats-broker-app" -am package \
     -DadditionalJOption=-J-XX:TieredStopAtLevel=1 # Javadoc ends before the optimizing compiler pays off
 }
 
 # Makes the Maven repository $1.
 make_jars() {
-  require python3 mvn=maven
-  need_jdk17
+  require python3
+  need_jdk
+  need_maven
   need_node
   step "building the jars" build_modules
   step "collecting them" python3 "$tools/central.py" collect "$1"
@@ -57,7 +58,7 @@ make_bundle() {
 }
 
 make_archives() {
-  JAVA_HOME=$jdk25 nats-broker-app/src/assembly/with-runtime --compress=zip-6
+  JAVA_HOME=$jdk nats-broker-app/src/assembly/with-runtime --compress=zip-6
   # The launcher goes on without that one.
   compgen -G "$built/with-runtime/*/cache/cluster-*" || fail "the start cache for clusters could not be made: repeat this on a quiet machine"
   cp "$built/nats-server-$version"{,-linux-x64}.tar.gz "$out"
@@ -70,7 +71,7 @@ make_image() {
   unpack_debian "$1"
   if [[ $1 == arm64 ]]; then
     unpack_arm_jdk
-    JAVA_HOME=$jdk25 ARM_JMODS=$work/jdk-arm64/jmods nats-broker-app/src/assembly/with-runtime --compress=zip-6
+    JAVA_HOME=$jdk ARM_JMODS=$work/jdk-arm64/jmods nats-broker-app/src/assembly/with-runtime --compress=zip-6
     platform=arm64 options=(--build-arg START_CACHES=)
   fi
   mkdir -p "$work/build-$1/nats-server"
@@ -85,8 +86,8 @@ describe_build() {
 Tag: $tag
 Commit: $commit
 RELEASE_URL: $RELEASE_URL
-JDK: $("$jdk17/bin/java" --version | sed -n 2p)
-Maven: $(maven "$jdk17" --version | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p')
+JDK: $("$jdk/bin/java" --version | sed -n 2p)
+Maven: $(maven --version | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p')
 Node.js: $(node --version)
 Images: ${processors[*]}
 TEXT

@@ -1,7 +1,7 @@
 @echo off
 rem Starts the broker on Windows with nats-server's flags. Ctrl-C stops it.
 rem
-rem   JAVA_HOME               the Java to run with, version 17 or later; without it, the java on the PATH
+rem   JAVA_HOME               the Java to run with, version 25 or later; without it, the java on the PATH
 rem   NATS_SERVER_JAVA_OPTS   more options for the JVM, for instance -Xmx2g
 setlocal DisableDelayedExpansion
 
@@ -21,7 +21,7 @@ set "NATS_SERVER_JAVA=%JAVA_HOME:"=%\bin\java.exe"
 if not exist "%NATS_SERVER_JAVA%" goto no_java
 
 :run
-rem Those options of the launcher for Linux and macOS that every Java from 17 on takes. The JVM chooses the collector.
+rem Those options of the launcher for Linux and macOS that every Java from 25 on takes. The JVM chooses the collector.
 set "NATS_SERVER_DEFAULTS=-XX:MaxRAMPercentage=40 -XX:MinRAMPercentage=40 -Xms24m -XX:-UsePerfData"
 set "NATS_SERVER_DEFAULTS=%NATS_SERVER_DEFAULTS% -XX:MaxGCPauseMillis=20 -XX:+ExplicitGCInvokesConcurrent -XX:MinHeapFreeRatio=30 -XX:MaxHeapFreeRatio=50"
 set "NATS_SERVER_DEFAULTS=%NATS_SERVER_DEFAULTS% -Dio.netty.leakDetection.level=disabled -Djdk.reflect.useNativeAccessorOnly=true"
@@ -37,5 +37,5 @@ exit /b 1
 exit /b 1
 
 :no_java
->&2 echo nats-server: no Java found in JAVA_HOME or, without that, on the PATH: install Java 17 or later, and set JAVA_HOME to it
+>&2 echo nats-server: no Java found in JAVA_HOME or, without that, on the PATH: install Java 25 or later, and set JAVA_HOME to it
 exit /b 1

@@ -36,7 +36,7 @@ final class ChildServer implements AutoCloseable {
         return start(folder, defaultSignals(), flags);
     }
 
-    /** A build in the background ignores SIGINT, and its children inherit that: the launcher undoes it likewise. */
+    /** A build in the background ignores SIGINT, and its children inherit that until the server has started. */
     private static List<String> defaultSignals() throws IOException {
         List<String> reset = List.of("env", "--default-signal=INT,HUP");
         List<String> probe = new ArrayList<>(reset);

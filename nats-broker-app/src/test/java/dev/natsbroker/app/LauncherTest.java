@@ -43,7 +43,7 @@ class LauncherTest {
             echo "$LC_ALL" >locale
             for argument in "$@"; do
               [ -f refused ] && [ "$argument" = "$(cat refused)" ] && exit 1
-              case $argument in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*) echo cache >"${argument#*=}" ;; esac
+              case $argument in -XX:AOTCacheOutput=*) echo cache >"${argument#*=}" ;; esac
             done
             echo "started with signal $_JAVA_SR_SIGNUM: $*"
             case $* in *natsbroker.training*) ;; *) [ ! -f life ] || sh life ;; esac
@@ -76,15 +76,7 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "17.0.2, Linux, gnu, false, 63",
-        "17.0.15, Linux, gnu, true, 63",
-        "17.0.20, Linux, gnu, true, 63",
-        "20.0.2, Linux, gnu, false, 63",
-        "21, Linux, gnu, false, 63",
-        "21.0.2, Linux, gnu, false, 63",
-        "21.0.3, Linux, gnu, true, 63",
-        "21.0.10, Linux, gnu, true, 63",
-        "22, Linux, gnu, false, 63",
+        "25.0.1, Linux, gnu, true, 63",
         "25, Linux, musl, false, 63",
         "25, Darwin, default, false, 24"
     })
@@ -112,11 +104,33 @@ class LauncherTest {
         assertThat(launch().output()).startsWith("started");
     }
 
+    @ParameterizedTest
+    @CsvSource({"17.0.20", "24.0.2"})
+    void shouldRefuseAnOlderJava(String version) throws Exception {
+        javaIs(version, "Linux", "gnu");
+        onlyJavaIs("shims", "echo \"    java.home = $PWD/jdk\"");
+
+        Run run = launch();
+
+        assertThat(run.status()).isEqualTo(1);
+        assertThat(run.output()).contains("no Java 25 or later found: install one, or set JAVA_HOME to it");
+    }
+
+    @Test
+    void shouldPassOverAnOlderJavaInJavaHome() throws Exception {
+        alreadyBuilt();
+        script("old/bin/java", "exit 1");
+        Files.writeString(root.resolve("old/release"), "JAVA_VERSION=\"17.0.20\"\n");
+        variables.put("JAVA_HOME", root.resolve("old").toString());
+
+        assertThat(launch().output()).startsWith("started");
+    }
+
     @Test
     void shouldRepeatWhatAFailingShimSays() throws Exception {
         onlyJavaIs("shims", "echo 'No version is set' >&2; exit 126");
 
-        assertThat(launch().output()).contains("no Java 17 or later found", "shims/java says: No version is set");
+        assertThat(launch().output()).contains("no Java 25 or later found", "shims/java says: No version is set");
     }
 
     @ParameterizedTest

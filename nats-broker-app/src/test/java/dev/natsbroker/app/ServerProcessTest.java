@@ -16,8 +16,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -194,7 +192,6 @@ class ServerProcessTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_22, disabledReason = "an older Java cannot undo that a signal is ignored")
     void shouldStopAtAnInterruptRightAfterItIsReadyInABackgroundJob() throws Exception {
         try (ChildServer server = ChildServer.startIgnoring("INT", folder, "-a", "127.0.0.1", "-p", "-1")) {
             server.awaitReady();
@@ -206,7 +203,6 @@ class ServerProcessTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_22, disabledReason = "an older Java cannot undo that a signal is ignored")
     void shouldHandleAReloadThatTheProcessWasStartedToIgnore() throws Exception {
         // given
         Path file = folder.resolve("nats.conf");

@@ -36,8 +36,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -132,7 +130,6 @@ class NatsListenersConfigurationTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void shouldRunOnVirtualThreadsWhenSwitchedOn() {
         contextRunner
                 .withPropertyValues("spring.threads.virtual.enabled=true")

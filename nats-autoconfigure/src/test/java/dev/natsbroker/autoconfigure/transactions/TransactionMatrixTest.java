@@ -84,9 +84,7 @@ class TransactionMatrixTest {
 
         boolean isPossible() {
             return !(hasInbox && caller == Caller.APPLICATION)
-                    && (platform != Platform.JPA || expected().withJpa())
-                    && (platform != Platform.VIRTUAL_THREADS
-                            || Runtime.version().feature() >= 21);
+                    && (platform != Platform.JPA || expected().withJpa());
         }
 
         boolean isRefused() {

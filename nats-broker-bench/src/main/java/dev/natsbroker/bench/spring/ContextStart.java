@@ -17,14 +17,13 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Measures what one listener adds to the startup of a Boot application beyond the client library's own connect; see {@link StartProbe}. It
- * measures in a warm JVM; in cold JVMs, where class loading dominates; and in JVMs with a class archive from an earlier run of the same probe
- * (a CDS archive up to JDK 24, then an AOT cache). Fresh JVMs have the class path of an application with only the starter; probes without NATS
+ * measures in a warm JVM; in cold JVMs, where class loading dominates; and in JVMs with an AOT cache from an earlier run of the same probe.
+ * Fresh JVMs have the class path of an application with only the starter; probes without NATS
  * omit the starter.
  */
 public final class ContextStart {
     private static final int WARM_UP_ROUNDS = 5;
     private static final double TARGET_MILLIS = 150;
-    private static final int FIRST_JDK_WITH_AOT_CACHE = 25;
     private static final Pattern STARTER = Pattern.compile("nats-(autoconfigure|spring)-.*\\.jar");
 
     private ContextStart() {}
@@ -47,7 +46,7 @@ public final class ContextStart {
             measure("same JVM", rounds, probe -> new StartFigures(probe.nanos(broker.url()) / 1e6, 0, 0));
             measure("fresh JVMs", rounds, probe -> inFreshJvm(probe, broker));
             Map<StartProbe, String> options = record(archives, broker);
-            measure(archiveName(), rounds, probe -> inFreshJvm(probe, broker, requireNonNull(options.get(probe))));
+            measure("AOT cache", rounds, probe -> inFreshJvm(probe, broker, requireNonNull(options.get(probe))));
         } finally {
             FileSystemUtils.deleteRecursively(archives);
         }
@@ -91,25 +90,17 @@ public final class ContextStart {
                         .minus(medians.get(StartProbe.CONNECT.ordinal())));
     }
 
-    private static String archiveName() {
-        return hasAotCache() ? "AOT cache" : "archive";
-    }
-
-    private static boolean hasAotCache() {
-        return Runtime.version().feature() >= FIRST_JDK_WITH_AOT_CACHE;
-    }
-
     /** Creates an archive for each probe, and returns the JVM options that use them. */
     private static Map<StartProbe, String> record(Path directory, BrokerProcess broker)
             throws IOException, InterruptedException {
         Map<StartProbe, String> options = new EnumMap<>(StartProbe.class);
         for (StartProbe probe : StartProbe.values()) {
             Path file = directory.resolve(probe.name());
-            inFreshJvm(probe, broker, (hasAotCache() ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + file);
+            inFreshJvm(probe, broker, "-XX:AOTCacheOutput=" + file);
             if (!Files.exists(file)) {
                 throw new IOException("The JVM has written no archive for " + probe + ", its messages are above");
             }
-            options.put(probe, (hasAotCache() ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + file);
+            options.put(probe, "-XX:AOTCache=" + file);
         }
         return options;
     }

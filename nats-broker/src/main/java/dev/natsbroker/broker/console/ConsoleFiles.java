@@ -31,7 +31,7 @@ public final class ConsoleFiles {
         if (index == null) {
             throw new IOException(
                     "its page is not on the class path. An application needs the dependency dev.natsbroker:nats-console."
-                            + " In a checkout, install Node.js 20.19 or later with npm, and run `mvn -DskipTests package`");
+                            + " In a checkout, install Node.js 26 or later with npm, and run `mvn -DskipTests package`");
         }
         if (index.openConnection() instanceof JarURLConnection jar) {
             readJar(jar);

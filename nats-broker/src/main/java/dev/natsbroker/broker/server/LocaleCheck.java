@@ -12,12 +12,9 @@ import java.util.TreeSet;
 
 /** Reports what a JVM without a locale gets wrong outside the configuration. */
 final class LocaleCheck {
-    /** Before this version, the JDK's management classes fail to load in a working directory that it cannot name. */
-    private static final int FIRST_TOLERANT_JAVA = 24;
-
     private LocaleCheck() {}
 
-    /** @throws IllegalArgumentException if the JVM cannot work in its directory, or the store would not be the one that is meant */
+    /** @throws IllegalArgumentException if the store would not be the one that is meant */
     static void requireWorkingDirectory(JetStreamOptions jetStream, Disk disk) {
         String directory = System.getProperty("user.dir", "");
         String garbled = NativeText.garbled(directory);
@@ -28,7 +25,7 @@ final class LocaleCheck {
         Path store = jetStream.dataDirectory().toAbsolutePath();
         Path current = Path.of("").toAbsolutePath();
         boolean hasStore = jetStream.enabled() && store.startsWith(current);
-        if (NativeText.isGarbled(directory) && (hasStore || Runtime.version().feature() < FIRST_TOLERANT_JAVA)) {
+        if (NativeText.isGarbled(directory) && hasStore) {
             throw new IllegalArgumentException(
                     "The working directory " + current + " is not ASCII, and " + NativeText.NO_LOCALE);
         }

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.text;
 
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -21,10 +20,9 @@ public final class NativeText {
 
     private NativeText() {}
 
-    /** Whether the JVM has lost letters of this text for lack of a locale. Java 17 decodes variables with the default charset. */
+    /** Whether the JVM has lost letters of this text for lack of a locale. */
     public static boolean isGarbled(String text) {
-        return text.indexOf(REPLACEMENT) >= 0
-                && !(HAS_UTF_8_NAMES && Charset.defaultCharset().equals(StandardCharsets.UTF_8));
+        return text.indexOf(REPLACEMENT) >= 0 && !HAS_UTF_8_NAMES;
     }
 
     /** What a JVM without a locale makes of this text. */

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The blocks of a PEM file (RFC 7468), in order. Text between blocks and malformed blocks are skipped. Java 17 reads only
- * certificates from PEM, and Bouncy Castle {@linkplain Der would slow the start}.
+ * The blocks of a PEM file (RFC 7468), in order. Text between blocks and malformed blocks are skipped. Without preview features,
+ * the JDK reads only certificates from PEM, and Bouncy Castle {@linkplain Der would slow the start}.
  *
  * @param path the file
  * @param blocks its blocks

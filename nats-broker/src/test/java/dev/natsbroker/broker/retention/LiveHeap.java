@@ -24,7 +24,7 @@ record LiveHeap(Map<String, Long> instances, long bytes) {
         return new LiveHeap(instances, bytes);
     }
 
-    /** A collector fills gaps with objects that nothing refers to; in Java 17 these are arrays of ints. */
+    /** A collector fills gaps with objects that nothing refers to; the histogram may show them as arrays of ints. */
     private static boolean isFiller(String className) {
         return className.contains("Filler") || className.equals("[I");
     }

@@ -129,7 +129,7 @@ final class Requests {
                 cause);
     }
 
-    /** Since JDK 25 waiting for a canceled future throws an exception with the waiting method's name as its message. */
+    /** Waiting for a canceled future throws an exception with the waiting method's name as its message. */
     private static boolean hasNoMessage(Throwable cancellation) {
         String message = cancellation.getMessage();
         return message == null || message.equals("get");

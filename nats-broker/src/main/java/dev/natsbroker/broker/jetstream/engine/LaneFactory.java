@@ -50,7 +50,6 @@ public record LaneFactory(
         IntakeGroup intakes = new IntakeGroup(publishers.size(), HeapPlan.spareBatches());
         for (int i = 0; i < publishers.size(); i++) {
             Lane lane = options.lanes() > 0 ? lane("nats-js-" + i) : hosted("nats-js-" + i, hosts.get(i));
-            // Java 17 finds generators by name through the thread's class loader, and not with every loader.
             RandomGenerator own = new SplittableRandom(random.nextLong());
             StreamServices shared = new StreamServices(lane, intake(lane, intakes), commitsOf(lane), clock, own, log);
             LaneLog local = new LaneLog(i, shared.withCommits(commitsOf(lane)), log);

@@ -61,7 +61,7 @@ public final class InternalPages {
         Map<String, StackTraceElement[]> named = new TreeMap<>();
         Thread.getAllStackTraces()
                 .forEach((thread, frames) -> named.put(
-                        "thread \"" + thread.getName() + "\" " + thread.getId() + " [" + thread.getState() + "]:",
+                        "thread \"" + thread.getName() + "\" " + thread.threadId() + " [" + thread.getState() + "]:",
                         frames));
         return named;
     }

@@ -56,7 +56,6 @@ final class SectorCipher {
     private @Nullable Cipher cipher;
     private @Nullable SecretKey key;
     private long lastSalt;
-    private int lastCounter;
 
     SectorCipher(DataKey dataKey) {
         this.dataKey = dataKey;
@@ -139,17 +138,14 @@ final class SectorCipher {
 
     private Cipher begin(int mode, long number) throws GeneralSecurityException {
         long salt = fields.getLong(0);
-        int counter = fields.getInt(Long.BYTES);
         boolean isAes = dataKey.cipher() == StoreCipher.AES;
-        // The ChaCha20 of Java 17 rejects the nonce of its previous operation even for a decryption.
-        if (cipher == null || (!isAes && mode == Cipher.DECRYPT_MODE && counter == lastCounter)) {
+        if (cipher == null) {
             cipher = Cipher.getInstance(isAes ? "AES/GCM/NoPadding" : "ChaCha20-Poly1305");
         }
         if (key == null || salt != lastSalt) {
             key = dataKey.keyOf(salt);
         }
         lastSalt = salt;
-        lastCounter = counter;
         cipher.init(
                 mode,
                 key,
