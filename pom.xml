@@ -84,11 +84,11 @@
     <flink.version>2.3.0</flink.version>
     <flink-connector-nats.version>2.1.4</flink-connector-nats.version>
     <apiguardian.version>1.1.2</apiguardian.version>
-    <!-- The artifact and version that jnats has, so that an application with both gets one copy. -->
-    <bouncycastle.version>2.73.12.1</bouncycastle.version>
+    <!-- The artifact that jnats has, so that an application with both gets one copy. -->
+    <bouncycastle.version>2.73.14</bouncycastle.version>
     <pcollections.version>5.0.0</pcollections.version>
     <!-- PrivateMember names members of this version that are not public: read it before you raise this. -->
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <!-- The version of the Boot BOM; named here because its exclusions are ours. -->
     <reactor-netty.version>1.4.1</reactor-netty.version>
     <!-- The version of the Boot BOM; named here because that of the oldest Spring Boot has security advisories. -->
@@ -105,8 +105,8 @@
 
     <!-- Test and analysis tools. -->
     <archunit.version>1.5.1</archunit.version>
-    <blockhound.version>1.0.18.RELEASE</blockhound.version>
-    <errorprone.version>2.52.0</errorprone.version>
+    <blockhound.version>1.0.19.RELEASE</blockhound.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <helm-java.version>0.0.21</helm-java.version>
     <!-- Only .ci/fuzz fetches it. -->
     <jazzer.version>0.30.0</jazzer.version>
@@ -120,27 +120,25 @@
     <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <restrict-imports.version>3.0.2</restrict-imports.version>
-    <!-- The Boot BOM names 7.1.0, which could not be resolved from Maven Central. Only the test of AOT processing uses it. -->
-    <spring-core-test.version>7.0.11</spring-core-test.version>
 
     <!-- Maven plugins. -->
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
-    <flatten-maven-plugin.version>1.7.3</flatten-maven-plugin.version>
-    <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
-    <maven-antrun-plugin.version>3.1.0</maven-antrun-plugin.version>
+    <flatten-maven-plugin.version>1.10.2</flatten-maven-plugin.version>
+    <license-maven-plugin.version>2.11.1</license-maven-plugin.version>
+    <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
-    <maven-compiler-plugin.version>3.15.0</maven-compiler-plugin.version>
-    <maven-dependency-plugin.version>3.10.0</maven-dependency-plugin.version>
-    <maven-enforcer-plugin.version>3.6.3</maven-enforcer-plugin.version>
-    <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
-    <maven-deploy-plugin.version>3.1.4</maven-deploy-plugin.version>
+    <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
+    <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
+    <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
+    <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
-    <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
+    <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
-    <maven-surefire-plugin.version>3.5.6</maven-surefire-plugin.version>
-    <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
+    <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
+    <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
     <!-- Only samples can be run: `mvn -pl samples/orders -am spring-boot:run` passes over the modules that they are made of. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
@@ -401,11 +399,6 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework</groupId>
-        <artifactId>spring-core-test</artifactId>
-        <version>${spring-core-test.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
