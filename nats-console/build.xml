@@ -19,11 +19,10 @@
     <exec executable="node" failifexecutionfails="false" outputproperty="node.version" if:set="node.installed">
       <arg value="--version"/>
     </exec>
-    <!-- What Vite runs on: 20.19, 22.12, and later major versions. -->
     <condition property="node.found">
-      <matches string="${node.version}" pattern="^v(20\.(19|[2-9]\d)|22\.(1[2-9]|[2-9]\d)|2[3-9]|[3-9]\d)\."/>
+      <matches string="${node.version}" pattern="^v(2[6-9]|[3-9]\d)\."/>
     </condition>
-    <property name="obstacle" value="it needs Node.js 20.19, 22.12 or later on the PATH" unless:set="node.found"/>
+    <property name="obstacle" value="it needs Node.js 26 or later on the PATH" unless:set="node.found"/>
   </target>
 
   <target name="install" depends="find-node" unless="obstacle">
