@@ -44,7 +44,7 @@ interface ListResponse<T> {
 /** All pages of a list of streams or consumers. */
 export async function listAll<T>({ nc }: Session, subject: string, filter = {}): Promise<T[]> {
   const items: T[] = [];
-  for (let offset = 0, total = 1; offset < total; ) {
+  for (let offset = 0, total = 1; offset < total;) {
     const page = await requestJson<ListResponse<T>>(nc, subject, { ...filter, offset });
     items.push(...(page.streams ?? page.consumers ?? []));
     offset += Math.max(1, page.limit);

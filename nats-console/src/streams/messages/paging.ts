@@ -13,7 +13,7 @@ interface Sequenced {
 /** The first `count` messages from `low` to `high`, oldest first. */
 export async function firstMessages<M extends Sequenced>(next: Next<M>, low: number, high: number, count: number) {
   const found: M[] = [];
-  for (let sequence = low; sequence <= high && found.length < count; ) {
+  for (let sequence = low; sequence <= high && found.length < count;) {
     const message = await next(sequence);
     if (!message || message.seq > high) break;
     found.push(message);
