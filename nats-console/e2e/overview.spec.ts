@@ -183,3 +183,25 @@ test('never says that all is well beside a server that does not respond', async 
   );
   expect(await shown.jsonValue()).not.toContain('All is well');
 });
+
+for (const [user, links] of [
+  ['admin', 1],
+  ['reader', 0],
+] as const) {
+  test(`knows the account of ${user} if the cluster changes during the login`, async ({ page, signIn }) => {
+    await page.routeWebSocket(/\/ws$/, (client) => {
+      const server = client.connectToServer();
+      let greeting: string | Buffer | undefined;
+      server.onMessage((frame) => {
+        greeting ??= frame;
+        client.send(frame);
+        // Like the INFO that announces another server, the greeting says nothing about the account.
+        if (frame.includes('"connect_info"')) client.send(greeting);
+      });
+    });
+
+    await signIn(user, '/');
+
+    await expect(page.getByRole('navigation').getByRole('link', { name: 'Servers' })).toHaveCount(links);
+  });
+}

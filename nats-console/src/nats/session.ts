@@ -38,6 +38,13 @@ interface UserInfo {
   permissions?: { publish?: SubjectRules };
 }
 
+/** Only the INFO that follows the login has these. */
+interface ConnectInfo {
+  connect_info?: boolean;
+  remote_account?: string;
+  acc_is_sys?: boolean;
+}
+
 interface UserInfoResponse {
   server?: { id: string };
   data?: UserInfo;
@@ -92,9 +99,13 @@ async function serverApiOf({ nc, isSystem, account }: Session): Promise<string |
   if (isSystem) return '$SYS.REQ.SERVER';
   if (account !== '$G' || nc.info?.auth_required) return undefined;
   const api = '$SYS.CONSOLE.SERVER';
-  return requestJson(nc, `${api}.PING.IDZ`).then(
-    () => api,
-    () => undefined,
+  return (await responds(nc, api)) ? api : undefined;
+}
+
+function responds(nc: NatsConnection, serverApi: string): Promise<boolean> {
+  return requestJson(nc, `${serverApi}.PING.IDZ`).then(
+    () => true,
+    () => false,
   );
 }
 
@@ -106,13 +117,14 @@ async function identityOf(session: Session): Promise<Partial<Session>> {
     waitMillis: TIMEOUT_MILLIS,
   }).catch(() => []);
   const user = responses.find(isOwn)?.data;
-  const info: (ServerInfo & { remote_account?: string; acc_is_sys?: boolean }) | undefined = session.nc.info;
+  const info: (ServerInfo & ConnectInfo) | undefined = session.nc.info;
   const account = user?.account ?? info?.remote_account ?? '';
   return {
     user: user ? user.user_name || user.user : session.user,
     account,
     accountName: user?.account_name || account,
-    isSystem: info?.acc_is_sys ?? false,
+    // The client keeps only the latest INFO, which may be one about a change of the cluster.
+    isSystem: info?.connect_info ? Boolean(info.acc_is_sys) : await responds(session.nc, '$SYS.REQ.SERVER'),
     mayPublish: (subject) => permits(user?.permissions?.publish, subject),
   };
 }
