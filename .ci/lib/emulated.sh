@@ -1,6 +1,28 @@
 # shellcheck shell=bash
 # What the checks share that run the server on another platform. They set folder, which gets the server's files.
 # shellcheck disable=SC2154
+source .ci/lib/debian.sh
+
+# Unpacks Debian's packages $3... for the processor $2 into the directory $1, unless they are there.
+need_unpacked() {
+  [[ ! -f $1/installed ]] || return 0
+  need apt-get=apt
+  [[ -r $debian_keyring ]] || install_packages debian-archive-keyring || skip "needs debian-archive-keyring: install that, or run as root with CI=true"
+  in_turn_for_apt unpack_packages "$@" && return
+  ! may_install || fail "${*:3} could not be unpacked"
+  skip "needs ${*:3} for $2 from Debian $debian_suite, which could not be unpacked"
+}
+
+unpack_packages() {
+  local root=$1 work=$1/download package link
+  [[ ! -f $root/installed ]] || return 0 # another run was first
+  echo "ci: unpacking ${*:3} into $root"
+  rm -rf "$root"
+  download_debian "${@:2}" >/dev/null || return 1
+  for package in "$work/apt-$2"/archives/*.deb; do dpkg -x "$package" "$root" || return 1; done
+  find "$root" -type l -lname '/*' | while read -r link; do ln -sfn "$root$(readlink "$link")" "$link"; done
+  rm -rf "$work" && touch "$root/installed"
+}
 
 need_built_server() {
   [[ -f nats-broker-app/target/server/lib/nats-broker-app-thin.jar ]] || fail "the server has not been built: run mvn -DskipTests package"
