@@ -25,6 +25,7 @@ rem Those options of the launcher for Linux and macOS that every Java from 25 on
 set "NATS_SERVER_DEFAULTS=-XX:MaxRAMPercentage=40 -XX:MinRAMPercentage=40 -Xms24m -XX:-UsePerfData"
 set "NATS_SERVER_DEFAULTS=%NATS_SERVER_DEFAULTS% -XX:MaxGCPauseMillis=20 -XX:+ExplicitGCInvokesConcurrent -XX:MinHeapFreeRatio=30 -XX:MaxHeapFreeRatio=50"
 set "NATS_SERVER_DEFAULTS=%NATS_SERVER_DEFAULTS% -Dio.netty.leakDetection.level=disabled -Djdk.reflect.useNativeAccessorOnly=true"
+set "NATS_SERVER_DEFAULTS=%NATS_SERVER_DEFAULTS% -Dio.netty.jfr.enabled=false --sun-misc-unsafe-memory-access=allow"
 "%NATS_SERVER_JAVA%" %NATS_SERVER_DEFAULTS% "-XX:CompileCommandFile=%NATS_SERVER_LIB%\compiler-hints" %NATS_SERVER_JAVA_OPTS% -jar "%NATS_SERVER_LIB%\nats-broker-app-thin.jar" %*
 exit /b %ERRORLEVEL%
 
