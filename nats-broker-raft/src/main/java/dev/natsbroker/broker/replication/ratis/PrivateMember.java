@@ -92,6 +92,6 @@ enum PrivateMember {
 
     private static IllegalStateException unfit(ReflectiveOperationException cause) {
         return new IllegalStateException(
-                "The Apache Ratis on the class path is incompatible (" + cause + "): use version 3.3.1", cause);
+                "The Apache Ratis on the class path is incompatible (" + cause + "): use version 3.3.0", cause);
     }
 }

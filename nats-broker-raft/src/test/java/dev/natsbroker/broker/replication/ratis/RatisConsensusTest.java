@@ -331,6 +331,26 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
     }
 
     @Test
+    void shouldOpenALogThatEndsInTheMiddleOfARemoval() {
+        found(3);
+        TestMember leader = group.leader();
+        TestMember removed = group.member((group.members.indexOf(leader) + 1) % 3);
+        TestMember other = group.member((group.members.indexOf(leader) + 2) % 3);
+        // The leader keeps a majority of the old members, and gets none of the new ones.
+        group.isolate(other.name);
+        long before = leader.log.status().stored().last().index();
+        leader.log.members(Set.of(leader.name, other.name), Set.of(removed.name));
+        group.await(
+                "the removal's first entry",
+                () -> removed.log.status().stored().last().index() > before);
+        removed.log.close();
+
+        group.reopen(removed);
+
+        assertThat(removed.log.status().stored().last().index()).isGreaterThan(before);
+    }
+
+    @Test
     void shouldAdmitAMemberAgainThatWasRemovedWhileItWasAway() {
         found(3);
         TestMember away = group.member(2);
