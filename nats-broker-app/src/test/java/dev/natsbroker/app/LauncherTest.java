@@ -75,11 +75,7 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "25.0.1, Linux, gnu, true, 63",
-        "25, Linux, musl, false, 63",
-        "25, Darwin, default, false, 24"
-    })
+    @CsvSource({"25.0.1, Linux, gnu, true, 63", "25, Linux, musl, false, 63", "25, Darwin, default, false, 24"})
     void shouldFitAKnownJavaWithoutAskingIt(String version, String system, String libc, boolean trims, int signal)
             throws Exception {
         javaIs(version, system, libc);
