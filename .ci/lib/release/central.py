@@ -41,7 +41,7 @@ def modules():
 
 
 def built_files(module, version):
-    yield ".pom", Path(module, ".flattened-pom.xml").read_bytes()
+    yield ".pom", Path(module, "target/.flattened-pom.xml").read_bytes()
     if module == BOM:
         return
     for suffix in JARS:
@@ -54,7 +54,7 @@ def built_files(module, version):
 
 def collect(folder):
     for module in modules():
-        pom = ElementTree.parse(f"{module}/.flattened-pom.xml")
+        pom = ElementTree.parse(f"{module}/target/.flattened-pom.xml")
         stem = Path(folder, stem_of(pom))
         stem.parent.mkdir(parents=True)
         for suffix, data in built_files(module, text(pom, "version")):
