@@ -5,6 +5,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 
 /** Standard output and standard error of the process, for messages before the log is open. */
 record Console(PrintStream out, PrintStream err) {
@@ -14,7 +15,11 @@ record Console(PrintStream out, PrintStream err) {
     }
 
     private static PrintStream stream(FileDescriptor descriptor) {
-        return new PrintStream(new FileOutputStream(descriptor), true, Charset.defaultCharset());
+        Charset charset = Charset.defaultCharset(); // ASCII with -Dfile.encoding=COMPAT and no locale
+        return new PrintStream(
+                new FileOutputStream(descriptor),
+                true,
+                charset.equals(StandardCharsets.US_ASCII) ? StandardCharsets.UTF_8 : charset);
     }
 
     /** Prints a line to standard error, prefixed with the program name that scripts expect. */
