@@ -119,7 +119,7 @@ class LauncherTest {
         Files.writeString(root.resolve("old/release"), "JAVA_VERSION=\"17.0.20\"\n");
         variables.put("JAVA_HOME", root.resolve("old").toString());
 
-        assertThat(launch().output()).startsWith("started");
+        assertThat(launch().output()).contains("old) has no Java 25 or later: using", "started");
     }
 
     @Test
