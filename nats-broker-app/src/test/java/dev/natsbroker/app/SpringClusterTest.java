@@ -212,6 +212,7 @@ class SpringClusterTest {
                 .userInfo(user, itsPassword)
                 .connectionTimeout(Duration.ofSeconds(10))
                 .noReconnect()
+                .ignoreDiscoveredServers() // a refused login would wait out the timeout at each of them
                 .build());
     }
 
