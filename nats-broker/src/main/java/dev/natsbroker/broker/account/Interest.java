@@ -150,7 +150,11 @@ public final class Interest {
         lock.lock();
         try {
             countSelective(subscription.subject(), 1); // first, so that no cache keeps it for a whole prefix
-            subscription.indexEntry(index.insert(subscription.subject(), subscription.queue(), subscription));
+            SubjectIndex.Entry<Subscription> entry =
+                    index.insert(subscription.subject(), subscription.queue(), subscription);
+            subscription.indexEntry(entry);
+            // The index keeps the first subscriber's arrays until the last one leaves, and each counts only one copy.
+            subscription.share(entry.subject(), entry.queue());
             moveGeneration(subscription.subject());
             notifyFollowers(subscription, subscription.weight());
         } finally {

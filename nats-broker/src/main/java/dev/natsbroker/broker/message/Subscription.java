@@ -22,8 +22,8 @@ public final class Subscription {
     }
 
     private final MessageSink sink;
-    private final byte[] subject;
-    private final byte @Nullable [] queue;
+    private byte[] subject;
+    private byte @Nullable [] queue;
     private final byte[] sid;
     private final byte @Nullable [] origin;
     private final boolean ofReceiver;
@@ -70,6 +70,12 @@ public final class Subscription {
     /** The queue group; not to be changed. */
     public byte @Nullable [] queue() {
         return queue;
+    }
+
+    /** Replaces its arrays with the equal ones of the index. Other threads may see either. */
+    public void share(byte[] equalSubject, byte @Nullable [] equalQueue) {
+        this.subject = equalSubject;
+        this.queue = equalQueue;
     }
 
     /** The client's ID for this subscription; not to be changed. */

@@ -17,6 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InterestTest {
     private final Interest interest = new Interest(HeapBudget.ofProcess());
@@ -117,6 +119,22 @@ class InterestTest {
         // then
         counts.values().removeIf(count -> count == 0);
         assertThat(counts).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a.b", "a.*"})
+    void shouldKeepOneCopyOfASubjectAndAQueueName(String subject) {
+        // given
+        Subscription first = subscription(subject, "q");
+        Subscription second = subscription(subject, "q");
+
+        // when
+        interest.add(first);
+        interest.add(second);
+
+        // then
+        assertThat(second.subject()).isSameAs(first.subject());
+        assertThat(second.queue()).isSameAs(first.queue());
     }
 
     private static Subscription subscription(String subject, @Nullable String queue) {
