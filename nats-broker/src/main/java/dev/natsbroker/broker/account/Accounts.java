@@ -18,6 +18,7 @@ public final class Accounts {
     private final List<Consumer<Account>> removalListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<Account>> leafNodeListeners = new CopyOnWriteArrayList<>();
     private final List<Map<Account, ?>> tables = new CopyOnWriteArrayList<>();
+    private final RetiredSubscriptions retired = new RetiredSubscriptions();
     private final HeapBudget heap;
     private final Account defaultAccount;
     private final @Nullable Account systemAccount;
@@ -107,6 +108,11 @@ public final class Accounts {
         Set<String> names = new LinkedHashSet<>(others);
         names.addAll(byName.keySet());
         return names;
+    }
+
+    /** The subscriptions of all accounts that await their removal. */
+    public RetiredSubscriptions retired() {
+        return retired;
     }
 
     /** The broker's budget, which all accounts share. */

@@ -95,8 +95,10 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         super(loop, limits.link(), host.nextId(), host.clock());
         this.kind = kind;
         this.host = host;
-        this.interestBudget = new InterestBudget(host.interestMemory()
-                .newShare(error -> loop.run(() -> fail(error, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED))));
+        this.interestBudget = new InterestBudget(
+                host.interestMemory()
+                        .newShare(error -> loop.run(() -> fail(error, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED))),
+                host.accounts().retired());
         this.limits = limits;
         this.address = address;
         this.inbound = new Inbound(link, this);

@@ -8,7 +8,6 @@ import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,14 +50,14 @@ public final class RemoteInterest {
 
     /** Adds or updates a remote subscription. */
     public void set(PeerInterest said) {
-        InterestKey key = keyOf(said);
-        Subscription present = subscriptions.get(key);
+        Subscription present = subscriptions.get(keyOf(said));
         if (present == null) {
             Subscription added = new Subscription(link, said.subject(), said.queue(), NO_SID, said.origin());
             added.weight(said.members());
             interest.add(added); // added first, so that monitoring only shows subscriptions that are in effect
             if (budget.reserve(added, interest)) {
-                subscriptions.put(key, added);
+                // with the arrays of the index, so that those of the line are not kept as well
+                subscriptions.put(new InterestKey(added.subject(), added.queue(), added.origin()), added);
             } else {
                 interest.remove(added);
             }
@@ -133,22 +132,26 @@ public final class RemoteInterest {
 
     /** Removes the subscriptions that {@code isGone} selects. */
     public void clear(Predicate<InterestKey> isGone) {
-        List<Subscription> gone = new ArrayList<>();
+        int count = 0;
         for (InterestKey key : subscriptions.keySet()) {
             if (isGone.test(key)) {
-                gone.add(subscriptions.remove(key));
+                Subscription gone = subscriptions.remove(key);
+                budget.release(gone);
+                if (++count <= REMOVED_AT_ONCE) {
+                    interest.remove(gone);
+                } else {
+                    budget.retired().add(interest, gone);
+                }
             }
         }
-        gone.forEach(budget::release);
-        gone.forEach(Subscription::close); // publishers skip them from now on
-        removeFrom(gone, 0);
+        if (count > REMOVED_AT_ONCE) {
+            loop.executeNext(this::removeRetired);
+        }
     }
 
-    private void removeFrom(List<Subscription> gone, int from) {
-        int to = Math.min(gone.size(), from + REMOVED_AT_ONCE);
-        gone.subList(from, to).forEach(interest::remove);
-        if (to < gone.size()) {
-            loop.executeNext(() -> removeFrom(gone, to));
+    private void removeRetired() {
+        if (budget.retired().remove(REMOVED_AT_ONCE)) {
+            loop.executeNext(this::removeRetired);
         }
     }
 }

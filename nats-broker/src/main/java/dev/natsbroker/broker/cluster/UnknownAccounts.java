@@ -25,7 +25,9 @@ public final class UnknownAccounts {
     public void set(String account, PeerInterest interest) {
         InterestKey key = RemoteInterest.keyOf(interest);
         if (accounts.getOrDefault(account, Map.of()).containsKey(key) || budget.reserve(key)) {
-            accounts.computeIfAbsent(account, missing -> new HashMap<>()).put(key, interest);
+            Map<InterestKey, PeerInterest> known = accounts.computeIfAbsent(account, missing -> new HashMap<>());
+            known.remove(key); // or the earlier key would keep a second copy of the subject
+            known.put(key, interest);
         }
     }
 
@@ -48,5 +50,10 @@ public final class UnknownAccounts {
         }
         known.keySet().forEach(budget::release);
         return known.values();
+    }
+
+    /** The connection has closed, and its budget is released. Its retired subscriptions keep this object reachable for a while. */
+    public void clear() {
+        accounts.clear();
     }
 }

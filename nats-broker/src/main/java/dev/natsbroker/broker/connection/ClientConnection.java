@@ -81,7 +81,7 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         this.web = web;
         this.tls = web == null ? null : web.tls();
         this.label = new ClientLabel(remoteAddress, id, type, web);
-        this.heap = new ClientHeap(this, clients.accounts().heap(), clients.addresses());
+        this.heap = new ClientHeap(this, clients.accounts(), clients.addresses());
         this.openRequests = clients.accounts().heap().newShare();
         this.session = protocol.apply(this);
         this.inbound = new Inbound(link, session.reader());

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.connection;
 
+import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.account.Interest;
+import dev.natsbroker.broker.account.RetiredSubscriptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -22,6 +24,7 @@ public final class ClientHeap {
 
     private final ClientConnection connection;
     private final AddressShares addresses;
+    private final RetiredSubscriptions retired;
     private final HeapBudget.Share subscriptions;
 
     /** Apart from the subscriptions, so that a client whose SUB is refused can still publish. */
@@ -32,7 +35,9 @@ public final class ClientHeap {
 
     private int connectionBytes;
 
-    ClientHeap(ClientConnection connection, HeapBudget budget, AddressShares addresses) {
+    ClientHeap(ClientConnection connection, Accounts accounts, AddressShares addresses) {
+        HeapBudget budget = accounts.heap();
+        this.retired = accounts.retired();
         this.addresses = addresses;
         this.connection = connection;
         Runnable close = () -> connection.loop().tryExecute(this::closeConnection);
@@ -74,6 +79,7 @@ public final class ClientHeap {
         interest.add(subscription);
         subscription.heapBytes(interest.heapBytesOf(subscription) + moreBytes);
         subscriptions.add(subscription.heapBytes());
+        retired.makeRoom(subscription.heapBytes());
     }
 
     /** Undoes {@link #subscribe}. */

@@ -193,6 +193,7 @@ final class ClientSubscriptions {
     private void forgetSome(Iterator<Subscription> rest, Interest interest) {
         for (int i = 0; i < STEP && rest.hasNext(); i++) {
             Subscription subscription = rest.next();
+            rest.remove(); // or the map would keep it until the last step, although it no longer counts
             connection.heap().unsubscribe(interest, subscription);
             trace.subscriptionEnded(subscription);
         }

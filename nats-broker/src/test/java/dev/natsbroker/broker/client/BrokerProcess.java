@@ -26,8 +26,10 @@ final class BrokerProcess implements AutoCloseable {
     private final Process process;
     private final int port;
     private final int mqttPort;
+    private final int clusterPort;
 
-    private BrokerProcess(Process process, int port, int mqttPort) {
+    private BrokerProcess(Process process, int port, int mqttPort, int clusterPort) {
+        this.clusterPort = clusterPort;
         this.mqttPort = mqttPort;
         this.process = process;
         this.port = port;
@@ -43,9 +45,9 @@ final class BrokerProcess implements AutoCloseable {
         return launch(store.toString(), option);
     }
 
-    /** Starts one of the cluster {@code C}, without JetStream; {@link #uri} names its port for routes. */
+    /** Starts one of the cluster {@code C}, without JetStream, which ends if it runs out of heap. */
     static BrokerProcess startInCluster(String option) throws IOException {
-        return launch(IN_CLUSTER, option);
+        return launch(IN_CLUSTER, option, "env", "JDK_JAVA_OPTIONS=-XX:+ExitOnOutOfMemoryError");
     }
 
     /** Starts one from the text of a configuration, which ends if it runs out of this heap. */
@@ -100,7 +102,8 @@ final class BrokerProcess implements AutoCloseable {
         for (String line = output.readLine(); line != null; line = output.readLine()) {
             if (line.startsWith(READY)) {
                 String[] words = line.split(" ", -1);
-                return new BrokerProcess(process, Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+                return new BrokerProcess(
+                        process, Integer.parseInt(words[1]), Integer.parseInt(words[2]), Integer.parseInt(words[3]));
             }
         }
         throw new IOException(
@@ -127,8 +130,9 @@ final class BrokerProcess implements AutoCloseable {
                             .lanes(threads));
         }
         NatsBroker broker = NatsBroker.start(options.build());
-        System.out.println(READY + (isInCluster ? broker.clusterUri() : broker.clientUri()).getPort() + " "
-                + (arguments[0].startsWith(CONFIGURED) ? broker.mqttPort() : 0));
+        System.out.println(READY + broker.clientUri().getPort() + " "
+                + (arguments[0].startsWith(CONFIGURED) ? broker.mqttPort() : 0) + " "
+                + (isInCluster ? broker.clusterUri().getPort() : 0));
         broker.awaitStopped(null);
     }
 
@@ -138,6 +142,10 @@ final class BrokerProcess implements AutoCloseable {
 
     int mqttPort() {
         return mqttPort;
+    }
+
+    int clusterPort() {
+        return clusterPort;
     }
 
     String uri() {

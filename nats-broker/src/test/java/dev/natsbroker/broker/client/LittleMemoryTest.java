@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +35,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("processes")
 class LittleMemoryTest {
     private static final String LITTLE = "-Xmx96m";
+
+    /** The budget is a larger part of a larger heap. */
+    private static final String MOSTLY_BUDGET = "-Xmx256m";
+
+    /** So many subscriptions of other servers, or of clients, fit into that budget once, and not twice into the heap. */
+    private static final int REMOTE_FITTING = 660_000;
+
+    private static final int LOCAL_FITTING = 575_000;
+
     private static final JetStreamOptions PATIENT =
             JetStreamOptions.builder().requestTimeout(Await.LIMIT).build();
 
@@ -162,6 +172,81 @@ class LittleMemoryTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"$G", "UNKNOWN"})
+    void shouldKeepOneCopyOfASubjectThatIsAnnouncedTwice(String account) throws IOException {
+        try (BrokerProcess broker = BrokerProcess.startInCluster(LITTLE);
+                RawClient first = route(broker, "first");
+                RawClient second = route(broker, "second")) {
+            for (int number = 0; number < 5_000; number++) { // they fit once, and not twice
+                String subject = account + " " + number + "." + "s".repeat(10_000) + "\r\n";
+                first.send("RS+ " + subject + "PING\r\n").readUntil("PONG");
+                second.send("RS+ " + subject + "RS+ " + subject + "PING\r\n").readUntil("PONG");
+                first.send("RS- " + subject);
+            }
+
+            assertThat(second.send("PING\r\n").readUntil("PONG")).doesNotContain("-ERR");
+        }
+    }
+
+    @Test
+    void shouldFreeTheSubjectsOfAClosedRouteAsFastAsAnotherAnnouncesItsOwn() throws IOException {
+        try (BrokerProcess broker = BrokerProcess.startInCluster(MOSTLY_BUDGET);
+                RawClient next = route(broker, "next")) {
+            byte[] announced = lines(REMOTE_FITTING, i -> "RS+ $G next." + i);
+            try (RawClient previous = route(broker, "previous")) {
+                assertAccepted(previous, lines(REMOTE_FITTING, i -> "RS+ $G previous." + i));
+            }
+
+            assertAccepted(next, announced);
+        }
+    }
+
+    @Test
+    void shouldAdmitTheClientsOfALostServerWhileItsSubjectsAreRemoved() throws IOException {
+        try (BrokerProcess broker = BrokerProcess.startInCluster(MOSTLY_BUDGET);
+                RawClient client = RawClient.connect(broker.port())) {
+            byte[] subscriptions = lines(LOCAL_FITTING, i -> "SUB moved." + i + " " + i);
+            try (RawClient lost = route(broker, "lost")) {
+                assertAccepted(lost, lines(REMOTE_FITTING, i -> "RS+ $G lost." + i));
+                lost.shutdownOutput();
+                lost.drainUntilClosed();
+            }
+
+            assertAccepted(client, subscriptions);
+        }
+    }
+
+    @Test
+    void shouldFreeTheSubscriptionsOfClosedClientsAsFastAsOthersSubscribe() throws IOException {
+        try (BrokerProcess broker = BrokerProcess.startInCluster(LITTLE);
+                RawClient modest = RawClient.connect(broker.port()).answeringPings()) {
+            List<byte[]> turns = IntStream.range(0, 6)
+                    .mapToObj(turn -> lines(180_000, i -> "SUB " + turn + "." + i + " " + i))
+                    .toList();
+
+            for (byte[] subscriptions : turns) { // some are refused while those of the previous client still count
+                try (RawClient client = RawClient.connect(broker.port())) {
+                    client.send(subscriptions).shutdownOutput();
+                    client.drainUntilClosed();
+                }
+            }
+
+            modest.expectSilenceUntilPong();
+        }
+    }
+
+    private static byte[] lines(int count, IntFunction<String> line) {
+        return IntStream.range(0, count)
+                .mapToObj(line)
+                .collect(Collectors.joining("\r\n", "", "\r\n"))
+                .getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private static void assertAccepted(RawClient sender, byte[] lines) {
+        assertThat(sender.send(lines).send("PING\r\n").readUntil("PONG")).doesNotContain("-ERR");
+    }
+
     private static byte[] interest(String head, int first) {
         return IntStream.range(first, first + 1_000)
                 .mapToObj(i -> head + " subject." + i + "\r\n")
@@ -174,7 +259,7 @@ class LittleMemoryTest {
                 "{'name':'%1$s','server_id':'%1$s','server_name':'%1$s','cluster':'C','host':'127.0.0.1','port':0}\r\n"
                         .formatted(name)
                         .replace('\'', '"');
-        RawClient peer = RawClient.open(URI.create(broker.uri()).getPort());
+        RawClient peer = RawClient.open(broker.clusterPort());
         peer.send("CONNECT " + said + "INFO " + said + "PING\r\n").readUntil("PONG");
         return peer;
     }

@@ -190,6 +190,7 @@ final class OutboundGateway extends Gateway {
     public void ended(CloseReason reason) {
         links.values().forEach(GatewayLink::end);
         links.clear();
+        unknown.clear();
         gateways.ended(this);
     }
 

@@ -397,6 +397,7 @@ final class Route extends PeerSession {
     public void ended(CloseReason reason) {
         accounts.values().forEach(RouteLink::end);
         accounts.clear();
+        unknown.clear();
         latest = null;
         routes.owner().run(() -> routes.ended(this, reason));
     }
