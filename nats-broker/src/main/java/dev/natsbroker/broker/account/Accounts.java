@@ -18,7 +18,7 @@ public final class Accounts {
     private final List<Consumer<Account>> removalListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<Account>> leafNodeListeners = new CopyOnWriteArrayList<>();
     private final List<Map<Account, ?>> tables = new CopyOnWriteArrayList<>();
-    private final RetiredSubscriptions retired = new RetiredSubscriptions();
+    private final RetiredSubscriptions retired;
     private final HeapBudget heap;
     private final Account defaultAccount;
     private final @Nullable Account systemAccount;
@@ -26,6 +26,7 @@ public final class Accounts {
     /** Creates the default account, and the system account if {@code systemName} is given. */
     public Accounts(@Nullable String systemName, HeapBudget heap) {
         this.heap = heap;
+        this.retired = new RetiredSubscriptions(heap);
         defaultAccount = register(new Account(Account.DEFAULT_NAME, false, heap));
         systemAccount = systemName == null ? null : register(new Account(systemName, true, heap));
     }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.cluster;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Interest;
 import dev.natsbroker.broker.account.InterestKey;
+import dev.natsbroker.broker.account.RetiredSubscriptions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Subscription;
@@ -132,26 +133,20 @@ public final class RemoteInterest {
 
     /** Removes the subscriptions that {@code isGone} selects. */
     public void clear(Predicate<InterestKey> isGone) {
-        int count = 0;
+        RetiredSubscriptions.Removal removal = budget.retired().begin(interest);
         for (InterestKey key : subscriptions.keySet()) {
             if (isGone.test(key)) {
                 Subscription gone = subscriptions.remove(key);
                 budget.release(gone);
-                if (++count <= REMOVED_AT_ONCE) {
-                    interest.remove(gone);
-                } else {
-                    budget.retired().add(interest, gone);
-                }
+                removal.add(gone);
             }
         }
-        if (count > REMOVED_AT_ONCE) {
-            loop.executeNext(this::removeRetired);
-        }
+        removeInSteps(removal);
     }
 
-    private void removeRetired() {
-        if (budget.retired().remove(REMOVED_AT_ONCE)) {
-            loop.executeNext(this::removeRetired);
+    private void removeInSteps(RetiredSubscriptions.Removal removal) {
+        if (removal.step(REMOVED_AT_ONCE)) {
+            loop.executeNext(() -> removeInSteps(removal));
         }
     }
 }
