@@ -275,6 +275,8 @@ class JetStreamListenerContainerTest {
                 fixture.consumerSettings().mode(DeliveryMode.PUSH),
                 fixture.settings(),
                 (message, ack) -> handle(message));
+        // The listener subscribes on a connection of its own, and a heartbeat before that would reach nobody.
+        await().until(() -> fixture.consumerInfo().isPushBound());
         String deliverSubject =
                 fixture.consumerInfo().getConsumerConfiguration().getDeliverSubject();
         Subscription answers = fixture.connection().subscribe("flow.control");
