@@ -4,9 +4,12 @@ import struct
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 from xml.etree import ElementTree
 
+from cost.__main__ import take_turns
 from cost.verdict import Ratio, mark, ratio
+from cost.workloads import Workload
 from servers import Failure
 from steady.curves import curve, remark
 from steady.latency import Sample, has_fallen_behind, percentiles, read_samples
@@ -60,6 +63,19 @@ class PlotTest(InFolder):
     def test_should_refuse_runs_at_different_rates(self):
         with self.assertRaisesRegex(Failure, "the runs of one1k differ"):
             write_plot(self.folder / "plot.svg", [{"one1k": {"ours": run_with(1, due_rate=rate)}} for rate in (10, 1000)], ["one1k"])
+
+
+class WarmUpTest(InFolder):
+    def test_should_leave_no_build_idle_while_the_others_warm_up(self):
+        builds, turns = [mock.Mock(**{"deployment.folder": self.folder}) for _ in range(3)], []
+
+        class OneSecond(Workload):
+            def turn(self, build):
+                turns.append(builds.index(build))
+
+        with mock.patch("time.monotonic", lambda: len(turns)):
+            take_turns(OneSecond(), builds, warm_up_seconds=4, rounds=0)
+        self.assertEqual(turns, [0, 1, 2] * 4)
 
 
 class VerdictTest(unittest.TestCase):

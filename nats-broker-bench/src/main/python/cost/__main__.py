@@ -51,8 +51,8 @@ def running_builds(size: int, tools: Tools, generator: LoadGenerator, options: a
 
 def take_turns(workload: Workload, builds: list[Build], warm_up_seconds: float, rounds: int) -> list[list[Turn]]:
     """Returns the turns of each build."""
+    workload.warm_up(builds, warm_up_seconds)
     for build in builds:
-        workload.warm_up(build, warm_up_seconds)
         write_back(build.deployment.folder)
     turns: dict[Build, list[Turn]] = {build: [] for build in builds}
     for _ in range(rounds):

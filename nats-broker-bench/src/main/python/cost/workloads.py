@@ -14,11 +14,14 @@ LOG = "log"
 
 
 class Workload(ABC):
-    def warm_up(self, build: Build, seconds: float) -> None:
-        end = time.monotonic() + seconds
-        self.turn(build)
-        while time.monotonic() < end:
-            self.turn(build)
+    def warm_up(self, builds: list[Build], seconds: float) -> None:
+        """For about so long each, and in turns: a server that idles meanwhile shrinks its heap, and then collects more often than the others."""
+        end = time.monotonic() + seconds * len(builds)
+        while True:
+            for build in builds:
+                self.turn(build)
+            if time.monotonic() >= end:
+                return
 
     @abstractmethod
     def turn(self, build: Build) -> Turn:
@@ -47,10 +50,11 @@ class Generated(Workload):
     name: str
     scenarios: dict[str, compare.Scenario]
 
-    def warm_up(self, build: Build, seconds: float) -> None:
+    def warm_up(self, builds: list[Build], seconds: float) -> None:
         if filler := self.scenarios[self.name].reads:
-            self._generate(build, filler)
-        super().warm_up(build, seconds)
+            for build in builds:
+                self._generate(build, filler)
+        super().warm_up(builds, seconds)
 
     def turn(self, build: Build) -> Turn:
         return self._generate(build, self.name)
