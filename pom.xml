@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.natsbroker</groupId>
   <artifactId>nats-broker-parent</artifactId>
-  <version>0.10.0-SNAPSHOT</version>
+  <version>0.11.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>NATS Broker</name>
   <description>A NATS server for the JVM, wire-compatible with nats-server.</description>

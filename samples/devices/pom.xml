@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.natsbroker</groupId>
     <artifactId>nats-samples</artifactId>
-    <version>0.10.0-SNAPSHOT</version>
+    <version>0.11.0-SNAPSHOT</version>
   </parent>
   <artifactId>nats-sample-devices</artifactId>
   <name>Sample: MQTT</name>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.natsbroker</groupId>
     <artifactId>nats-samples</artifactId>
-    <version>0.10.0-SNAPSHOT</version>
+    <version>0.11.0-SNAPSHOT</version>
   </parent>
   <artifactId>nats-sample-flink</artifactId>
   <name>Sample: stream processing with Flink</name>

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats
 spec:
   maxUnavailable: 1
@@ -45,7 +45,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats-config
 ---
 apiVersion: v1
@@ -57,7 +57,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats
 spec:
   ports:
@@ -79,7 +79,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats-headless
 spec:
   clusterIP: None
@@ -111,7 +111,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats
 spec:
   podManagementPolicy: Parallel
@@ -134,7 +134,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: nats
         app.kubernetes.io/version: VERSION
-        helm.sh/chart: nats-0.10.0
+        helm.sh/chart: nats-0.11.0
     spec:
       containers:
       - args:

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats
 spec:
   maxUnavailable: 1
@@ -27,7 +27,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats-box-contexts
 stringData:
   default.json: |-
@@ -53,7 +53,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats-config
 ---
 apiVersion: v1
@@ -65,7 +65,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats
 spec:
   ports:
@@ -87,7 +87,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats-headless
 spec:
   clusterIP: None
@@ -115,7 +115,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats-box
 spec:
   replicas: 1
@@ -133,7 +133,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: nats
         app.kubernetes.io/version: VERSION
-        helm.sh/chart: nats-0.10.0
+        helm.sh/chart: nats-0.11.0
     spec:
       containers:
       - args:
@@ -184,7 +184,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats
 spec:
   podManagementPolicy: Parallel
@@ -207,7 +207,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: nats
         app.kubernetes.io/version: VERSION
-        helm.sh/chart: nats-0.10.0
+        helm.sh/chart: nats-0.11.0
     spec:
       containers:
       - args:

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats
 spec:
   maxUnavailable: 1
@@ -40,7 +40,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats-config
 ---
 apiVersion: v1
@@ -52,7 +52,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats
 spec:
   ports:
@@ -74,7 +74,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats-headless
 spec:
   clusterIP: None
@@ -102,7 +102,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: nats
     app.kubernetes.io/version: VERSION
-    helm.sh/chart: nats-0.10.0
+    helm.sh/chart: nats-0.11.0
   name: nats
 spec:
   podManagementPolicy: Parallel
@@ -125,7 +125,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: nats
         app.kubernetes.io/version: VERSION
-        helm.sh/chart: nats-0.10.0
+        helm.sh/chart: nats-0.11.0
     spec:
       containers:
       - args:

@@ -11,7 +11,7 @@ public record ReleaseNumber(int number) {
 
     /** Written by {@code .ci/set-version} and {@code .ci/record-release}. One more moves the rule. */
     private static final List<String> SERIES = List.of("""
-            0.1 0.2 0.3 0.4 0.5 0.6 0.7 0.8 0.9 0.10
+            0.1 0.2 0.3 0.4 0.5 0.6 0.7 0.8 0.9 0.10 0.11
             """.strip().split(" "));
 
     /** The release of this server. */

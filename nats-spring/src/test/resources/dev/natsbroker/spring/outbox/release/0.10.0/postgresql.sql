@@ -1,0 +1,90 @@
+-- Written by TableRecorder. Never adapt it to a later release.
+
+-- Messages that are committed and not yet published.
+CREATE TABLE IF NOT EXISTS nats_outbox (
+    id           BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+    key_hash     BIGINT NOT NULL,
+    ordering_key VARCHAR(255) NOT NULL,
+    subject      TEXT NOT NULL,
+    headers      TEXT NOT NULL,
+    payload      BYTEA NOT NULL,
+    bytes        INTEGER NOT NULL,
+    created_at   TIMESTAMP WITH TIME ZONE NOT NULL,
+    attempts     INTEGER DEFAULT 0 NOT NULL,
+    retry_at     TIMESTAMP WITH TIME ZONE,
+    parked_at    TIMESTAMP WITH TIME ZONE,
+    reason       VARCHAR(255)
+);
+CREATE INDEX IF NOT EXISTS nats_outbox_key ON nats_outbox (key_hash, id);
+
+-- The instance that publishes them at the moment.
+CREATE TABLE IF NOT EXISTS nats_outbox_lease (
+    id           INTEGER PRIMARY KEY,
+    holder       VARCHAR(36),
+    expires_at   TIMESTAMP WITH TIME ZONE NOT NULL
+);
+
+-- Messages that listeners have handled. The id is a digest of consumer and message id.
+CREATE TABLE IF NOT EXISTS nats_inbox (
+    id           BYTEA PRIMARY KEY,
+    consumer     VARCHAR(255) NOT NULL,
+    message_id   VARCHAR(255) NOT NULL,
+    created_at   TIMESTAMP WITH TIME ZONE NOT NULL
+);
+CREATE INDEX IF NOT EXISTS nats_inbox_age ON nats_inbox (created_at);
+
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (2, 5301121648421453870, 'ann', 'small.ann.large', 'Customer:ann
+Nats-Msg-Key:ann
+Nats-Msg-Id:b4d0326b-4b55-40f0-8d76-90bf6169bb9f
+', decode('000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f202122232425262728292a2b2c2d2e2f303132333435363738393a3b3c3d3e3f404142434445464748494a4b4c4d4e4f505152535455565758595a5b5c5d5e5f606162636465666768696a6b6c6d6e6f707172737475767778797a7b7c7d7e7f808182838485868788898a8b8c8d8e8f909192939495969798999a9b9c9d9e9fa0a1a2a3a4a5a6a7a8a9aaabacadaeafb0b1b2b3b4b5b6b7b8b9babbbcbdbebfc0c1c2c3c4c5c6c7c8c9cacbcccdcecfd0d1d2d3d4d5d6d7d8d9dadbdcdddedfe0e1e2e3e4e5e6e7e8e9eaebecedeeeff0f1f2f3f4f5f6f7f8f9fafbfcfdfeff', 'hex'), 335, '2027-01-08 22:35:21.314078+00', 1, NULL, '2027-01-08 22:35:21.502075+00', 'message size exceeds maximum allowed (err_code 10054)');
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (3, -9100024591961372966, 'bob', 'small.bob.large', 'Customer:bob
+Nats-Msg-Key:bob
+Nats-Msg-Id:1eafc99d-7fc1-4fe1-af80-c6534b4635d0
+', decode('000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f202122232425262728292a2b2c2d2e2f303132333435363738393a3b3c3d3e3f404142434445464748494a4b4c4d4e4f505152535455565758595a5b5c5d5e5f606162636465666768696a6b6c6d6e6f707172737475767778797a7b7c7d7e7f808182838485868788898a8b8c8d8e8f909192939495969798999a9b9c9d9e9fa0a1a2a3a4a5a6a7a8a9aaabacadaeafb0b1b2b3b4b5b6b7b8b9babbbcbdbebfc0c1c2c3c4c5c6c7c8c9cacbcccdcecfd0d1d2d3d4d5d6d7d8d9dadbdcdddedfe0e1e2e3e4e5e6e7e8e9eaebecedeeeff0f1f2f3f4f5f6f7f8f9fafbfcfdfeff', 'hex'), 335, '2027-01-08 22:35:21.31599+00', 1, NULL, '2027-01-08 22:35:21.502174+00', 'message size exceeds maximum allowed (err_code 10054)');
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (4, 5301121648421453870, 'ann', 'small.ann.next', 'Nats-Msg-Key:ann
+Nats-Msg-Id:f65dc4f1-1aab-442c-9382-39b1bf61c17e
+', decode('616e6e', 'hex'), 69, '2027-01-08 22:35:21.319099+00', 0, NULL, NULL, NULL);
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (5, -9100024591961372966, 'bob', 'small.bob.next', 'Nats-Msg-Key:bob
+Nats-Msg-Id:bb16c125-5bcd-4df7-bf3d-befea53f818f
+', decode('626f62', 'hex'), 69, '2027-01-08 22:35:21.321008+00', 0, NULL, NULL, NULL);
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (6, -2230558459804236368, 'late.first', 'late.first', 'Nats-Msg-Id:54a4f94c-10d2-4dcb-a285-e35a6f441908
+', decode('6c617465', 'hex'), 53, '2027-01-08 22:35:21.322611+00', 1, '2027-01-08 22:35:22.194835+00', NULL, 'no stream has this subject, or the stream has no leader for the moment');
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (7, -5379309918732873542, 'Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köl', 'out.waiting.text', 'Nats-Msg-Key:K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80
+Nats-Msg-Id:e1599cf3-2aa8-4a33-be59-31a4d21f26dd
+', decode('697427732073c3bcc39f3b202d2d20f09f9880', 'hex'), 1282, '2027-01-08 22:35:21.968384+00', 0, NULL, NULL, NULL);
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (8, -5379309918732873542, 'Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köl', 'out.waiting.binary', 'Nats-Msg-Key:K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80
+Nats-Msg-Id:my own id
+', decode('000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f202122232425262728292a2b2c2d2e2f303132333435363738393a3b3c3d3e3f404142434445464748494a4b4c4d4e4f505152535455565758595a5b5c5d5e5f606162636465666768696a6b6c6d6e6f707172737475767778797a7b7c7d7e7f808182838485868788898a8b8c8d8e8f909192939495969798999a9b9c9d9e9fa0a1a2a3a4a5a6a7a8a9aaabacadaeafb0b1b2b3b4b5b6b7b8b9babbbcbdbebfc0c1c2c3c4c5c6c7c8c9cacbcccdcecfd0d1d2d3d4d5d6d7d8d9dadbdcdddedfe0e1e2e3e4e5e6e7e8e9eaebecedeeeff0f1f2f3f4f5f6f7f8f9fafbfcfdfeff', 'hex'), 1492, '2027-01-08 22:35:21.97061+00', 0, NULL, NULL, NULL);
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (9, -5379309918732873542, 'Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köln 😀Köl', 'out.waiting.empty', 'Empty:
+lower-case:x
+Nats-Msg-Key:K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80K%C3%B6ln%20%F0%9F%98%80
+Many:a:b
+Many:it''s
+Many:a:b
+Nats-Msg-Id:5e8e7165-feca-43d0-b6d9-81a38c31cb92
+', decode('', 'hex'), 1311, '2027-01-08 22:35:21.971959+00', 0, NULL, NULL, NULL);
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (10, -1658541697252514905, 'IN.billing', 'out.invoices', 'Content-Type:text/plain
+Nats-Msg-Id:IN.billing.1@1767225600000000000.0
+', decode('776974686f757420616e206964', 'hex'), 84, '2027-01-08 22:35:22.030982+00', 0, NULL, NULL, NULL);
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (11, -1658541697252514905, 'IN.billing', 'out.invoices', 'Content-Type:text/plain
+Nats-Msg-Id:IN.billing.2@1767225600000000000.0
+', decode('7769746820616e206964', 'hex'), 81, '2027-01-08 22:35:22.041342+00', 0, NULL, NULL, NULL);
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (12, -1658541697252514905, 'IN.billing', 'out.invoices', 'Content-Type:text/plain
+Nats-Msg-Id:IN.billing.3@1767225600000000000.0
+', decode('776974682061206c6f6e67206964', 'hex'), 85, '2027-01-08 22:35:22.045165+00', 0, NULL, NULL, NULL);
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (13, -1658541697252514905, 'IN.billing', 'out.invoices', 'Content-Type:text/plain
+Nats-Msg-Id:IN.billing.4@1767225600000000000.0
+', decode('726573756c74206f6620302e332e30', 'hex'), 86, '2027-01-08 22:35:22.050935+00', 0, NULL, NULL, NULL);
+INSERT INTO nats_outbox (id, key_hash, ordering_key, subject, headers, payload, bytes, created_at, attempts, retry_at, parked_at, reason) OVERRIDING SYSTEM VALUE VALUES (14, -1658541697252514905, 'IN.billing', 'out.invoices', 'Content-Type:text/plain
+Nats-Msg-Id:IN.billing.5@1767225600000000000.0
+', decode('726573756c74207769746820612074696d65', 'hex'), 89, '2027-01-08 22:35:22.054411+00', 0, NULL, NULL, NULL);
+
+INSERT INTO nats_outbox_lease (id, holder, expires_at) VALUES (1, NULL, '2027-01-08 23:35:21.334068+00');
+
+INSERT INTO nats_inbox (id, consumer, message_id, created_at) VALUES (decode('204c923ce05a3c8ee12576bfb2760e5cf7736ef34cf0de3f48243eec870d2a28', 'hex'), 'IN.billing', 'from:922edc8f6aec,3c395b9a6b81,b43dcbb22944 id:order-1', '2027-01-08 22:35:22.03921+00');
+INSERT INTO nats_inbox (id, consumer, message_id, created_at) VALUES (decode('28cf1a8ba0feb5b5a2a82870e1422e29e58b95789f5bf837d298a158e943fb42', 'hex'), 'IN.billing', 'from:ffc53cc6f156,3c395b9a6b81,b43dcbb22944 id:SHOP.checkout.17.0@b8a8ed10477e739aa4100b0c8bbe838a', '2027-01-08 22:35:22.049833+00');
+INSERT INTO nats_inbox (id, consumer, message_id, created_at) VALUES (decode('308e38e5c1b4a1bde8c0796f18f09cebf36464853b30d0d99c82aa8c459cc8bd', 'hex'), 'IN.billing', 'from:2cccfe804f6a,3c395b9a6b81,b43dcbb22944 id:SHOP.checkout.18.0@1767225600000000000', '2027-01-08 22:35:22.053244+00');
+INSERT INTO nats_inbox (id, consumer, message_id, created_at) VALUES (decode('5af788993f1ec6d3a313b186103b04b48ca26136bf46b31bb547cd945c8bbaf3', 'hex'), 'IN.billing', 'at:1@1767225600000000000', '2027-01-08 22:35:22.029179+00');
+INSERT INTO nats_inbox (id, consumer, message_id, created_at) VALUES (decode('fc498466259f9f03dd5696d7aa822a836a7bea2df850d6beb0c3892d487bae96', 'hex'), 'IN.billing', 'from:4b3a0f909cc2,3c395b9a6b81,b43dcbb22944 id:xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx', '2027-01-08 22:35:22.043935+00');
+
+ALTER TABLE nats_outbox ALTER COLUMN id RESTART WITH 15;
