@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The manual stays short enough to be read. Words are counted as by {@code wc -w}. */
+/** The guide stays short enough to be read; the reference and the internals are for looking things up. Words are counted as by {@code wc -w}. */
 class ManualLengthTest {
     private static final Path DOCS = Path.of("../docs/");
     private static final Pattern WORD = Pattern.compile("\\S+");
@@ -17,21 +17,14 @@ class ManualLengthTest {
 
     @Test
     void shouldKeepTheGuideShort() throws IOException {
-        assertThat(wordsToDepth(1))
+        assertThat(wordsOfGuide())
                 .as("words of the guide" + REMEDY)
                 .isPositive()
                 .isLessThan(77_000);
     }
 
-    @Test
-    void shouldKeepTheWholeManualShort() throws IOException {
-        assertThat(wordsToDepth(Integer.MAX_VALUE))
-                .as("words of guide, reference and internals" + REMEDY)
-                .isLessThanOrEqualTo(116_500);
-    }
-
-    private static long wordsToDepth(int depth) throws IOException {
-        try (Stream<Path> files = Files.walk(DOCS, depth)) {
+    private static long wordsOfGuide() throws IOException {
+        try (Stream<Path> files = Files.walk(DOCS, 1)) {
             long words = 0;
             for (Path page :
                     files.filter(file -> file.toString().endsWith(".md")).toList()) {
