@@ -12,10 +12,16 @@ import java.util.function.Predicate;
  * the interest's lock.
  */
 final class InterestCounts {
+    /**
+     * The highest count that listeners are told. Other servers announce counts of up to nine digits, and take no more; some add them up in 32 bits,
+     * or need memory for each member. Beyond this, only a server's share of the group's messages is inexact.
+     */
+    private static final int TOLD_MAX = 100_000;
+
     private final Predicate<Subscription> counted;
     private final boolean byOrigin;
     private final List<InterestListener> listeners = new ArrayList<>();
-    private final Map<InterestKey, Integer> counts = new HashMap<>();
+    private final Map<InterestKey, Long> counts = new HashMap<>();
 
     /**
      * Counts the selected subscriptions.
@@ -34,7 +40,9 @@ final class InterestCounts {
     }
 
     void add(InterestListener listener) {
-        listener.begin(counts);
+        Map<InterestKey, Integer> present = HashMap.newHashMap(counts.size());
+        counts.forEach((key, count) -> present.put(key, told(count)));
+        listener.begin(present);
         listeners.add(listener);
     }
 
@@ -51,15 +59,19 @@ final class InterestCounts {
         }
         InterestKey key =
                 new InterestKey(subscription.subject(), subscription.queue(), byOrigin ? subscription.origin() : null);
-        int before = counts.getOrDefault(key, 0);
-        int count = before + members;
+        long before = counts.getOrDefault(key, 0L);
+        long count = before + members;
         if (count == 0) {
             counts.remove(key);
         } else {
             counts.put(key, count);
         }
         for (int i = 0; i < listeners.size(); i++) {
-            listeners.get(i).changed(key, before, count);
+            listeners.get(i).changed(key, told(before), told(count));
         }
+    }
+
+    private static int told(long count) {
+        return (int) Math.min(count, TOLD_MAX);
     }
 }

@@ -290,7 +290,7 @@ final class RemoteDelivery {
         }
         boolean isServed = SystemQueue.isNamedBy(matches.queue(group)) && offerHere(message, matches, group, source);
         for (int distance = 0; distance < OUT_OF_REACH && !isServed; distance++) {
-            int weight = weightAt(distance, message, matches, group, source);
+            long weight = weightAt(distance, message, matches, group, source);
             isServed = weight > 0 && offerAt(distance, weight, message, matches, group, source);
         }
         return isServed;
@@ -322,9 +322,9 @@ final class RemoteDelivery {
         return false;
     }
 
-    private static int weightAt(
+    private static long weightAt(
             int distance, Message message, Matches<Subscription> matches, int group, MessageSource source) {
-        int weight = 0;
+        long weight = 0;
         for (int i = 0, n = matches.groupSize(group); i < n; i++) {
             Subscription member = matches.member(group, i);
             if (isCandidate(member, distance, message, source)) {
@@ -335,9 +335,14 @@ final class RemoteDelivery {
     }
 
     private boolean offerAt(
-            int distance, int weight, Message message, Matches<Subscription> matches, int group, MessageSource source) {
+            int distance,
+            long weight,
+            Message message,
+            Matches<Subscription> matches,
+            int group,
+            MessageSource source) {
         int size = matches.groupSize(group);
-        int drawn = random.nextInt(weight);
+        long drawn = random.nextLong(weight);
         int first = 0;
         for (int i = 0; i < size && drawn >= 0; i++) {
             Subscription member = matches.member(group, i);
