@@ -3,6 +3,7 @@ package dev.natsbroker.broker.account;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.MessageSink;
+import dev.natsbroker.broker.message.Origins;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.SubjectPairing;
 import dev.natsbroker.broker.subject.Subjects;
@@ -76,7 +77,9 @@ public final class ImportedStreams {
         MessageSink sink = subscription.sink() instanceof LinkSink link
                 ? new ShadowLink(link, imported)
                 : new ShadowSink(subscription, imported);
-        Subscription shadow = new Subscription(sink, filter, subscription.queue(), subscription.sid());
+        // An imported message may return to the leaf node's cluster, so the origin matters only for isolation.
+        byte[] origin = Origins.isIsolated(subscription.origin()) ? subscription.origin() : null;
+        Subscription shadow = new Subscription(sink, filter, subscription.queue(), subscription.sid(), origin);
         shadow.weight(subscription.weight());
         return shadow;
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.account;
 
+import dev.natsbroker.broker.account.InterestCounts.Grouping;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.subject.IndexSearch;
@@ -67,31 +68,35 @@ public final class Interest {
      *     share the counts
      */
     public void follow(Predicate<Subscription> counted, InterestListener listener) {
-        lock.lock();
-        try {
-            countsOf(counted, true).add(listener);
-        } finally {
-            lock.unlock();
-        }
+        follow(counted, Grouping.BY_CLUSTER, listener);
+    }
+
+    /** Like {@link #follow}, but the origins of isolated leaf nodes keep their mark. */
+    public void followWithIsolation(Predicate<Subscription> counted, InterestListener listener) {
+        follow(counted, Grouping.BY_CLUSTER_AND_ISOLATION, listener);
     }
 
     /** Like {@link #follow}, but does not distinguish subscriptions by their leaf node origin cluster. */
     public void followAlike(Predicate<Subscription> counted, InterestListener listener) {
+        follow(counted, Grouping.NONE, listener);
+    }
+
+    private void follow(Predicate<Subscription> counted, Grouping grouping, InterestListener listener) {
         lock.lock();
         try {
-            countsOf(counted, false).add(listener);
+            countsOf(counted, grouping).add(listener);
         } finally {
             lock.unlock();
         }
     }
 
-    private InterestCounts countsOf(Predicate<Subscription> counted, boolean byOrigin) {
+    private InterestCounts countsOf(Predicate<Subscription> counted, Grouping grouping) {
         for (InterestCounts counts : feeds) {
-            if (counts.counts(counted)) {
+            if (counts.counts(counted, grouping)) {
                 return counts;
             }
         }
-        InterestCounts added = new InterestCounts(counted, byOrigin);
+        InterestCounts added = new InterestCounts(counted, grouping);
         index.forEach(entry -> {
             if (!entry.value().isWithdrawn()) {
                 added.changed(entry.value(), entry.value().weight());

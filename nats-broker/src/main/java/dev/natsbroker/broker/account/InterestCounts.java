@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.account;
 
+import dev.natsbroker.broker.message.Origins;
 import dev.natsbroker.broker.message.Subscription;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,8 +19,15 @@ final class InterestCounts {
      */
     private static final int TOLD_MAX = 100_000;
 
+    /** Which subscriptions of leaf nodes are counted separately. */
+    enum Grouping {
+        NONE,
+        BY_CLUSTER,
+        BY_CLUSTER_AND_ISOLATION
+    }
+
     private final Predicate<Subscription> counted;
-    private final boolean byOrigin;
+    private final Grouping grouping;
     private final List<InterestListener> listeners = new ArrayList<>();
     private final Map<InterestKey, Long> counts = new HashMap<>();
 
@@ -27,16 +35,15 @@ final class InterestCounts {
      * Counts the selected subscriptions.
      *
      * @param counted selects the subscriptions; its result for a subscription must not change
-     * @param byOrigin whether subscriptions from different leaf node clusters are counted separately
      */
-    InterestCounts(Predicate<Subscription> counted, boolean byOrigin) {
+    InterestCounts(Predicate<Subscription> counted, Grouping grouping) {
         this.counted = counted;
-        this.byOrigin = byOrigin;
+        this.grouping = grouping;
     }
 
-    /** Whether it counts the subscriptions that {@code asked} selects. */
-    boolean counts(Predicate<Subscription> asked) {
-        return counted == asked;
+    /** Whether it counts the subscriptions that {@code asked} selects, in that grouping. */
+    boolean counts(Predicate<Subscription> asked, Grouping askedGrouping) {
+        return counted == asked && grouping == askedGrouping;
     }
 
     void add(InterestListener listener) {
@@ -57,8 +64,12 @@ final class InterestCounts {
         if (!counted.test(subscription)) {
             return;
         }
-        InterestKey key =
-                new InterestKey(subscription.subject(), subscription.queue(), byOrigin ? subscription.origin() : null);
+        byte[] origin = switch (grouping) {
+            case NONE -> null;
+            case BY_CLUSTER -> Origins.clusterOf(subscription.origin());
+            case BY_CLUSTER_AND_ISOLATION -> subscription.origin();
+        };
+        InterestKey key = new InterestKey(subscription.subject(), subscription.queue(), origin);
         long before = counts.getOrDefault(key, 0L);
         long count = before + members;
         if (count == 0) {

@@ -83,7 +83,7 @@ public final class Subscription {
         return sid;
     }
 
-    /** The cluster of the subscribing leaf node, or null if the subscriber is not a leaf node; not to be changed. */
+    /** The {@linkplain Origins origin} of the subscribing leaf node, or null if the subscriber is not a leaf node; not to be changed. */
     public byte @Nullable [] origin() {
         return origin;
     }

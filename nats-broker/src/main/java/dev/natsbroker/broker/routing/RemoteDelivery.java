@@ -8,6 +8,7 @@ import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.Origins;
 import dev.natsbroker.broker.message.PartitionGroups;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.QueueRetry;
@@ -17,7 +18,6 @@ import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.SystemQueue;
 import dev.natsbroker.broker.trace.Trace;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -422,9 +422,7 @@ final class RemoteDelivery {
             return 0;
         }
         boolean directed = source.queues() != null;
-        // No server sends a message back to the leaf node cluster that it came from.
-        boolean isOfOrigin = member.origin() != null && Arrays.equals(member.origin(), source.origin());
-        if (isOfOrigin || !link.takesFrom(source, true)) {
+        if (Origins.keepApart(member, source) || !link.takesFrom(source, true)) {
             return OUT_OF_REACH;
         }
         return switch (link.kind()) {

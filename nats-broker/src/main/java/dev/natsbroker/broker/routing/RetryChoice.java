@@ -4,11 +4,11 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.Origins;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.SuccessorMarks;
 import dev.natsbroker.broker.subject.Matches;
-import java.util.Arrays;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +45,9 @@ record RetryChoice(DeliveryBatch batch, RandomGenerator random) {
 
     /** Only its own connection leads back to a leaf node: another site of a fleet has the same cluster name. */
     private static boolean isInReach(Subscription member, LinkSink link, MessageSource source) {
-        boolean isOfOrigin = member.origin() != null && Arrays.equals(member.origin(), source.origin());
         return !member.isClosed()
                 && member.weight() > 0
-                && (!isOfOrigin || link == source.skipped())
+                && (!Origins.keepApart(member, source) || link == source.skipped())
                 && link.queueRetry().allowsHop(source)
                 && link.takesRetryFrom(source);
     }

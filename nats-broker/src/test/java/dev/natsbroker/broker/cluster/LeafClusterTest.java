@@ -105,6 +105,7 @@ class LeafClusterTest {
         network.await(
                 "the routes",
                 () -> site.stream().skip(1).allMatch(each -> each.subjects("L").contains("charge.card")));
+        network.awaitQuiet(); // the routes of the restarted server may still replace each other
 
         requester.publish("charge.card", "inbox", "question");
         network.awaitQuiet();

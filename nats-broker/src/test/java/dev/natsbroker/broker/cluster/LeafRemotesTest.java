@@ -151,8 +151,9 @@ class LeafRemotesTest {
     @Test
     void shouldIsolateOnlyTheLeafNodeThatAsksForIt() {
         NatsBroker hub = servers.start("H", port(""));
+        leaf("L", hub, "request_isolation: true");
 
-        assertCrosses("foo", leaf("M", hub, ""), leaf("L", hub, "request_isolation: true"));
+        assertCrosses("foo", leaf("M", hub, ""), leaf("N", hub, ""));
     }
 
     @Test

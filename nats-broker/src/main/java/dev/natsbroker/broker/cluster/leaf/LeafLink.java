@@ -17,6 +17,7 @@ import dev.natsbroker.broker.message.DeliveryDenial;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.Origins;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.QueueRetry;
 import dev.natsbroker.broker.message.SenderHeader;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeafLink implements LinkedSink {
     private static final PeerMessages MESSAGES = PeerMessages.ofLeafNode();
+    private static final byte[] UNNAMED = Origins.UNNAMED.getBytes(StandardCharsets.UTF_8);
 
     private final LeafNode node;
     private final LeafPeer peer;
@@ -57,6 +59,9 @@ final class LeafLink implements LinkedSink {
     /** The cluster of the leaf node; null if the other server is the hub. */
     private final byte @Nullable [] origin;
 
+    /** The same for its subscriptions, with the mark if it is isolated. */
+    private final byte @Nullable [] interestOrigin;
+
     /** Null unless the remote server is the hub, since only a hub forwards requests from gateways. */
     private final @Nullable MappedReplies replies;
 
@@ -72,6 +77,7 @@ final class LeafLink implements LinkedSink {
         this.link = node.connection().link();
         this.remote = new RemoteInterest(peer.account(), this, node.connection());
         this.origin = peer.isHub() ? null : peer.cluster().getBytes(StandardCharsets.UTF_8);
+        this.interestOrigin = origin != null && peer.isIsolated() ? Origins.isolated(origin) : origin;
         this.arrivedQueues = node.connection().queues();
         this.source = source(arrivedQueues);
         this.mappedSource = source(null);
@@ -114,7 +120,8 @@ final class LeafLink implements LinkedSink {
         MessageSource made = peer.isHub()
                 ? MessageSource.ofHub(this, queues)
                 : MessageSource.ofServer(ConnectionKind.LEAF, this, queues);
-        made.origin(origin);
+        // With an origin, the other servers of this cluster keep a hub's message from their isolated connections too.
+        made.origin(origin == null ? UNNAMED : origin);
         return made;
     }
 
@@ -147,6 +154,9 @@ final class LeafLink implements LinkedSink {
 
     @Override
     public boolean takesFrom(MessageSource from, boolean isForGroup) {
+        if (isIsolatedFrom(from)) {
+            return false;
+        }
         if (!peer.isHub()) {
             byte[] cluster = from.origin();
             return (cluster == null || !Arrays.equals(cluster, origin))
@@ -154,6 +164,11 @@ final class LeafLink implements LinkedSink {
         }
         // A message from another server of this cluster is sent to the hub by that server.
         return from.kind() != ConnectionKind.ROUTE && from.kind() != ConnectionKind.GATEWAY && !from.isHub();
+    }
+
+    /** A request or response that has passed a service import has the server as its source, and no origin. */
+    private boolean isIsolatedFrom(MessageSource from) {
+        return peer.isIsolated() && from.origin() != null;
     }
 
     /**
@@ -180,7 +195,7 @@ final class LeafLink implements LinkedSink {
     /** {@inheritDoc} A retry that comes over a route may be from a hub, whose messages must not reach another hub. */
     @Override
     public boolean takesRetryFrom(MessageSource from) {
-        boolean isOfThisCluster = from.kind() == ConnectionKind.ROUTE && !from.isForGroupsOnly();
+        boolean isOfThisCluster = from.kind() == ConnectionKind.ROUTE && !from.isForGroupsOnly() && !isIsolatedFrom(from);
         return queueRetry == QueueRetry.COUNTED && (from.skipped() == this || (peer.isHub() && isOfThisCluster));
     }
 
@@ -191,6 +206,9 @@ final class LeafLink implements LinkedSink {
 
     @Override
     public boolean takesImportsFrom(MessageSource from) {
+        if (isIsolatedFrom(from)) {
+            return false;
+        }
         if (!peer.isHub()) {
             return true;
         }
@@ -423,17 +441,17 @@ final class LeafLink implements LinkedSink {
 
     /** Whether the remote server has already announced this subscription. */
     boolean has(PeerInterest said) {
-        return remote.has(new InterestKey(said.subject(), said.queue(), origin));
+        return remote.has(new InterestKey(said.subject(), said.queue(), interestOrigin));
     }
 
     /** Adds or updates a remote subscription. */
     void set(PeerInterest said) {
-        remote.set(new PeerInterest(origin, null, said.subject(), said.queue(), said.members()));
+        remote.set(new PeerInterest(interestOrigin, null, said.subject(), said.queue(), said.members()));
     }
 
     /** Removes a remote subscription. */
     void remove(PeerInterest said) {
-        remote.remove(new PeerInterest(origin, null, said.subject(), said.queue(), said.members()));
+        remote.remove(new PeerInterest(interestOrigin, null, said.subject(), said.queue(), said.members()));
     }
 
     // ---- local interest ----
@@ -454,6 +472,10 @@ final class LeafLink implements LinkedSink {
         if (peer.isIsolated() && isOfLeafNode(subscription)) {
             return false;
         }
+        // The remote server would choose such a member, which gets none of its messages.
+        if (subscription.queue() != null && isOfIsolated(subscription)) {
+            return false;
+        }
         if (subscription.sink() instanceof ShadowLink shadow) {
             return shadow.takesFrom(source, false);
         }
@@ -461,7 +483,12 @@ final class LeafLink implements LinkedSink {
             return !(subscription.sink() instanceof LinkSink)
                     || subscription.sink().isAnnounced();
         }
-        return subscription.origin() == null || !Arrays.equals(subscription.origin(), origin);
+        return subscription.origin() == null || !Arrays.equals(Origins.clusterOf(subscription.origin()), origin);
+    }
+
+    private static boolean isOfIsolated(Subscription subscription) {
+        return Origins.isIsolated(subscription.origin())
+                || (subscription.sink() instanceof LeafLink other && other.peer.isIsolated());
     }
 
     /** Whether the subscription came from a leaf node connection, of this server or of another one in the cluster. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.message.Origins;
 import dev.natsbroker.broker.message.QueueRetry;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param account the local account that the connection is bound to
  * @param remoteAccount the account on the remote server
  * @param isHub whether it is the hub, and this server the leaf node
- * @param isIsolated whether the interest of other leaf nodes is withheld from it
+ * @param isIsolated whether the interest and the messages of other leaf node connections are withheld from it
  * @param isExtendedHub whether this server extends its JetStream over this connection
  * @param rules the subjects that may cross the connection
  */
@@ -62,6 +63,9 @@ record LeafPeer(
     static @Nullable String rejectionOfCluster(String origin) {
         if (origin.isEmpty()) {
             return "leafnode has neither a cluster name nor a server name";
+        }
+        if (origin.equals(Origins.UNNAMED)) {
+            return "cluster name is reserved";
         }
         if (origin.length() > CLUSTER_LENGTH_MAX) {
             return "cluster name cannot be longer than " + CLUSTER_LENGTH_MAX + " characters";

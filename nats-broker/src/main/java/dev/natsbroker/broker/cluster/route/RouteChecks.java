@@ -21,6 +21,9 @@ final class RouteChecks {
      */
     static final String IMPORT_GROUP_FIELD = "jvm_import_group";
 
+    /** The INFO field of a server that knows the mark in the origin of an isolated leaf node's subscription. */
+    static final String MARKS_ISOLATION_FIELD = "jvm_marks_isolation";
+
     private RouteChecks() {}
 
     /** Whether the server is a nats-server, which is written in Go. */

@@ -53,6 +53,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
     private final boolean leavesMappedGroups;
     private final boolean verifiesSenders;
     private final boolean takesPacks;
+    private final boolean marksIsolation;
     private final MatchCache receivers;
     private volatile @Nullable OfLeaf lastLeaf;
     private @Nullable InterestListener listener;
@@ -75,6 +76,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
         this.leavesMappedGroups = said != null && said.is(RouteChecks.IMPORT_GROUP_FIELD);
         this.verifiesSenders = said != null && said.is(PeerHandshake.VERIFIES_SENDERS);
         this.takesPacks = said != null && said.is(PeerHandshake.TAKES_PACKS);
+        this.marksIsolation = said != null && said.is(RouteChecks.MARKS_ISOLATION_FIELD);
         this.receivers = link.loop().router().cacheOf(account);
     }
 
@@ -274,7 +276,15 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
     void announceTo(InterestAnnouncer announcer) {
         if (listener == null) {
             listener = announcer.listener(this);
-            account.interest().follow(Routes.ANNOUNCED, listener);
+            follow(listener);
+        }
+    }
+
+    private void follow(InterestListener follower) {
+        if (marksIsolation) {
+            account.interest().followWithIsolation(Routes.ANNOUNCED, follower);
+        } else {
+            account.interest().follow(Routes.ANNOUNCED, follower);
         }
     }
 
@@ -286,7 +296,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
                     write(key, count, target);
                 }
             });
-            account.interest().follow(Routes.ANNOUNCED, once);
+            follow(once);
             account.interest().unfollow(once);
         }
     }
@@ -301,7 +311,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
             }
         });
         if (listener != null) {
-            account.interest().follow(Routes.ANNOUNCED, difference);
+            follow(difference);
         }
         // Under the former permissions: the new ones could suppress the end of a subscription that was announced.
         announcer.writeChanges();
@@ -315,7 +325,7 @@ final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer 
         if (following != null) {
             // The new listener starts before the old one stops, so that no subscription is missed.
             InterestListener withdrawal = announcer.listener((key, count, target) -> write(key, 0, target));
-            account.interest().follow(Routes.ANNOUNCED, withdrawal);
+            follow(withdrawal);
             account.interest().unfollow(following);
             account.interest().unfollow(withdrawal);
             listener = null;

@@ -84,6 +84,8 @@ record RouteSettings(
                 .with(RouteChecks.JETSTREAM_FIELD, options.jetStream().enabled())
                 .with(RouteChecks.REPLICA_FIELD, options.hasJetStreamCluster() ? self.serverName() : "")
                 .with(RouteChecks.IMPORT_GROUP_FIELD, true)
+                .with(RouteChecks.MARKS_ISOLATION_FIELD, true)
+                .with("ln", true)
                 .with("lnoc", true)
                 .with("lnocu", true)
                 .with("route_pool_size", Math.max(0, cluster.poolSize()));
@@ -148,6 +150,7 @@ record RouteSettings(
                 .withAlways("tls_required", options.tls() != null)
                 .withAlways("headers", true)
                 .with("name", info.serverId())
+                .with("ln", true)
                 .with("lnoc", true);
     }
 
