@@ -151,7 +151,7 @@ public final class CapturedSubjects {
     }
 
     /** Like {@link #match}, without the service imports. */
-    boolean isStored(byte[] subject, int offset, int length) {
+    public boolean isStored(byte[] subject, int offset, int length) {
         return !isOfInboxes(subject, offset, length)
                 && (ofStreams.match(subject, offset, length) || ofImporters.match(subject, offset, length));
     }

@@ -68,10 +68,18 @@ public final class IndirectPublishing {
                         || account.captured().match(reply, offset, length))
                 && !leafNode.mayPublish(reply, offset, length)
                 && isAnsweredByServer(message, account);
-        if (isDenied) {
+        if (isDenied || (acknowledgesThroughImport(account, message) && !leafNode.mayPublish(reply, offset, length))) {
             return Arrays.copyOfRange(reply, offset, offset + length);
         }
         return ScheduleSubjects.deniedForLeafNode(leafNode, account, message);
+    }
+
+    /** The response of an imported service enters the account without anybody's permissions. */
+    private static boolean acknowledgesThroughImport(Account account, Message request) {
+        return request.awaitsAck()
+                && account.captured()
+                        .isImported(request.subjectBuffer(), request.subjectOffset(), request.subjectLength())
+                && account.streamNames().containStreamOfReply(request);
     }
 
     /** Whether a device may name this response topic. Only clients respond there, with their own permissions. */

@@ -1,12 +1,16 @@
 package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.HeapBudget;
+import dev.natsbroker.broker.subject.Matches;
+import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.trace.Trace;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -81,6 +85,31 @@ public final class ServiceResponses implements AccountBridge {
         this.overdue = overdue;
         this.start = (MARK + "0".repeat(ID_LENGTH) + '.').getBytes(StandardCharsets.US_ASCII);
         writeId(random.nextLong(IDS), start, MARK.length());
+    }
+
+    /**
+     * Whether a server awaits responses on a subject that has their prefix: this one, or one behind a route or gateway.
+     * Leaf nodes do not count, since they could subscribe to any subject for that purpose. Allocates nothing if the matches are cached.
+     */
+    public static boolean areAwaitedOn(byte[] subject, int offset, int length, MatchCache matchCache) {
+        Matches<Subscription> matches = matchCache.find(subject, offset, length).matches();
+        for (int i = 0, n = matches.plainCount(); i < n; i++) {
+            Subscription each = matches.plain(i);
+            boolean isOfServer = each.sink() instanceof ServiceResponses
+                    || (each.sink() instanceof LinkSink link
+                            && link.kind() != ConnectionKind.LEAF
+                            && each.origin() == null);
+            if (isOfServer && namesOneServer(each.subject())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean namesOneServer(byte[] filter) {
+        return filter.length > MARK.length() + 1
+                && ServerSubjects.isServiceReply(filter, 0, filter.length)
+                && filter[MARK.length()] != '*';
     }
 
     private static void writeId(long number, byte[] target, int offset) {

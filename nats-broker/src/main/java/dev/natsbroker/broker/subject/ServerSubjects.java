@@ -9,6 +9,7 @@ public final class ServerSubjects {
     private static final byte[] BROKER = ascii("$BROKER.");
     private static final byte[] API = ascii("API.");
     private static final byte[] CONSUMER = ascii("CONSUMER.");
+    private static final byte[] ACK = ascii("$JS.ACK.");
     private static final byte[] FLOW_CONTROL = ascii("$JS.FC.");
     private static final byte[] SERVICE_REPLY = ascii("_R_.");
     private static final byte[] GATEWAY_REPLY = ascii("_GR_.");
@@ -20,7 +21,6 @@ public final class ServerSubjects {
     private static final byte[][] DETOURS = allOf("_GR_.", "_R_.");
     private static final byte[][] REPLIES =
             allOf("$JS.ACK.", "$JS.FC.", "$JS.SNAPSHOT.ACK.", "$SYS._INBOX", "$MQTT.JSA.");
-    private static final byte[][] ACKS_AND_SERVICE_REPLIES = allOf("$JS.ACK.", "_R_.");
     private static final byte[][] CONFIGURING = allOf(
             "STREAM.CREATE.",
             "STREAM.UPDATE.",
@@ -76,11 +76,14 @@ public final class ServerSubjects {
         return startsWith(b, start, off + len, FLOW_CONTROL) || startsWith(b, start, off + len, SERVICE_REPLY);
     }
 
-    /** Whether it acknowledges a delivery, or responds to a request from another account. */
-    public static boolean isAckOrServiceReply(byte[] b, int off, int len) {
-        return len > 0
-                && (b[off] == '$' || b[off] == '_')
-                && startsWithAny(b, off, off + len, ACKS_AND_SERVICE_REPLIES);
+    /** Whether it acknowledges a delivery. */
+    public static boolean isAck(byte[] b, int off, int len) {
+        return startsWith(b, off, off + len, ACK);
+    }
+
+    /** Whether it has the prefix of a response to a request from another account. */
+    public static boolean isServiceReply(byte[] b, int off, int len) {
+        return startsWith(b, off, off + len, SERVICE_REPLY);
     }
 
     /** Whether it is the deliver subject of a mirror or source, which has any prefix, and ends with {@code M} or {@code S} and one more token. */

@@ -237,12 +237,13 @@ class AliasPermissionsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "site, $JS.ACK.JOBS.c.1.1.1.0.0, true",
-        "lamp, $JS.ACK.JOBS.c.1.1.1.0.0, true",
-        "site, _R_.a.b, true",
+        "pub, $JS.ACK.JOBS.c.1.1.1.0.0, true",
+        "site, $JS.ACK.JOBS.c.1.1.1.0.0, false",
+        "lamp, $JS.ACK.JOBS.c.1.1.1.0.0, false",
+        "site, _R_.a.b, false",
         "nopub, _GR_.aaaaaa.bbbbbb.$JS.ACK.JOBS.c.1.1.1.0.0, false"
     })
-    void shouldTakeTheAcksOfALeafNodeUnlessTheyAreDenied(String user, String subject, boolean isTaken) {
+    void shouldTakeTheAcksOfALeafNodeOnlyIfTheyAreAllowed(String user, String subject, boolean isTaken) {
         assertThat(publishes(Door.LEAF_NODE, user, subject, "a")).isEqualTo(isTaken);
     }
 

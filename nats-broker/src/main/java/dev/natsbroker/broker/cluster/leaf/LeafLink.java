@@ -195,7 +195,8 @@ final class LeafLink implements LinkedSink {
     /** {@inheritDoc} A retry that comes over a route may be from a hub, whose messages must not reach another hub. */
     @Override
     public boolean takesRetryFrom(MessageSource from) {
-        boolean isOfThisCluster = from.kind() == ConnectionKind.ROUTE && !from.isForGroupsOnly() && !isIsolatedFrom(from);
+        boolean isOfThisCluster =
+                from.kind() == ConnectionKind.ROUTE && !from.isForGroupsOnly() && !isIsolatedFrom(from);
         return queueRetry == QueueRetry.COUNTED && (from.skipped() == this || (peer.isHub() && isOfThisCluster));
     }
 
@@ -273,10 +274,11 @@ final class LeafLink implements LinkedSink {
         }
         if (peer.rules().maySend(message, queues)) {
             Message sent = peer.isExtendedHub() ? withOrigin(message, queues) : message;
-            return send(DeniedTopics.emptiedIfDenied(sent, queues, peer.rules()), queues, batch);
+            return send(DeniedTopics.emptiedIfDenied(sent, queues, peer.rules()), from, queues, batch);
         }
-        if (peer.isHub() && peer.rules().closesDomainTo(message)) {
-            // The hub never sees this request, so it cannot report it.
+        if (peer.isHub()
+                && (peer.rules().closesDomainTo(message) || peer.rules().omitsAck(message))) {
+            // The hub never sees this message, so it cannot report it.
             reportDropped(LeafRules.violationBy(message, peer.rules().out()));
         }
         return peer.isHub()
@@ -316,7 +318,7 @@ final class LeafLink implements LinkedSink {
         return refusal != null;
     }
 
-    private boolean send(Message message, QueueNames queues, DeliveryBatch batch) {
+    private boolean send(Message message, MessageSource from, QueueNames queues, DeliveryBatch batch) {
         if (!fits(message, queues)) {
             withhold(message, queues, batch);
             return false;
@@ -325,7 +327,7 @@ final class LeafLink implements LinkedSink {
         if (!link.hasSpace(target, batch)) {
             return false;
         }
-        peer.rules().sending(message);
+        peer.rules().sending(message, from);
         deniedReads.sending(message);
         link.begin(target, batch);
         try {
@@ -371,6 +373,10 @@ final class LeafLink implements LinkedSink {
 
     // ---- inbound ----
 
+    LeafRules.Arrival judge(PeerMessage received) {
+        return peer.rules().judge(received.message(), received.queues(), receivers);
+    }
+
     /** nats-server leaves denied topics to its hub. */
     void filtered(Message message) {
         if (!peer.isHub() && (peer.rules().sharesJetStream() || !peer.info().is("jetstream"))) {
@@ -383,6 +389,10 @@ final class LeafLink implements LinkedSink {
         Message message = received.message();
         MappedReplies.unmapReply(message, peer.account(), replies == null ? GatewayReplies.Listener.NONE : replies);
         if (!peer.rules().mayAnswer(message)) {
+            return;
+        }
+        if (CarriedSubjects.isDenied(message, peer.rules())) {
+            reportDropped(CarriedSubjects.violationBy(message));
             return;
         }
         PayloadLimit own = node.payloadLimit();

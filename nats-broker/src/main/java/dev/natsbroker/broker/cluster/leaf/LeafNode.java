@@ -243,7 +243,7 @@ abstract class LeafNode extends PeerSession {
         Message message = received.message();
         MappedReplies.unmapSubject(message);
         LeafPeer peer = established.peer();
-        switch (peer.rules().judge(message, received.queues())) {
+        switch (established.judge(received)) {
             case TAKEN -> established.receive(received, false, connection.loop().router());
             case FOR_GROUPS_ONLY ->
                 established.receive(received, true, connection.loop().router());

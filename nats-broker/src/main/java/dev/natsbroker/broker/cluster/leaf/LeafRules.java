@@ -12,7 +12,10 @@ import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.routing.MatchCache;
+import dev.natsbroker.broker.routing.ServiceResponses;
 import dev.natsbroker.broker.subject.RoutedSubjects;
 import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.subject.Subjects;
@@ -38,6 +41,7 @@ record LeafRules(
         Permissions shared,
         Account account,
         boolean isHub) {
+    private static final String ACK = "$JS.ACK.";
     private static final byte[] API_REQUEST = "$JS.API.INFO".getBytes(UTF_8);
     private static final Permissions WITHOUT_REPLICAS = compile(SubjectRules.allowAll(), List.of("$NRG.>"));
 
@@ -174,9 +178,24 @@ record LeafRules(
                         delivery.subjectBuffer(), delivery.subjectOffset(), delivery.subjectLength());
     }
 
-    /** Records that {@code message} is sent to the remote server, which may then respond to it. */
-    void sending(Message message) {
-        if (responses != null && message.hasReply()) {
+    /** Whether an ack for a consumer on the other side is not sent, only because the allow list lacks it. */
+    boolean omitsAck(Message message) {
+        byte[] b = message.subjectBuffer();
+        int off = message.subjectOffset();
+        int len = message.subjectLength();
+        return ServerSubjects.isAck(b, off, len)
+                && out.mayReceive(b, off, len, null)
+                && !account.streamNames().containStreamOfAck(b, off, len);
+    }
+
+    /**
+     * Records that {@code message} is sent to the remote server, which may then respond to it. A leaf node can name any ack subject as a reply
+     * subject, so over two connections it could give itself permits for the consumers of this side.
+     */
+    void sending(Message message, MessageSource from) {
+        if (responses != null
+                && message.hasReply()
+                && !(from.origin() != null && account.streamNames().containStreamOfReply(message))) {
             responses.allow(message.buffer(), message.replyOffset(), message.replyLength());
         }
     }
@@ -188,23 +207,31 @@ record LeafRules(
         return in.maySubscribeToPartOf(subject, queue) && shared.maySubscribeToPartOf(subject, null);
     }
 
-    /** Whether the remote server may publish to the subject here. Acks, and replies to other accounts, need no entry in an allow list. */
+    /** Whether the remote server may publish to the subject here. */
     boolean mayReceive(byte[] b, int off, int len) {
-        if (ServerSubjects.isAckOrServiceReply(b, off, len)) {
-            return in.mayReceive(b, off, len, null);
-        }
-        return !isKeptOut(b, off, len)
-                && (user == null
-                        ? in.mayForward(b, off, len, null)
-                        : user.mayPublishAsNamed(b, off, len) && in.mayReceive(b, off, len, null));
+        return !isKeptOut(b, off, len) && permits(b, off, len);
+    }
+
+    /** The same by the permissions alone, whether or not both sides share the subject. */
+    boolean permits(byte[] b, int off, int len) {
+        return user == null
+                ? in.mayForward(b, off, len, null)
+                : user.mayPublishAsNamed(b, off, len) && in.mayReceive(b, off, len, null);
+    }
+
+    /** A response to another account needs no entry in an allow list, and no permit, of which a streamed response would need many. */
+    private boolean isAwaitedResponse(byte[] b, int off, int len, MatchCache receivers) {
+        return ServerSubjects.isServiceReply(b, off, len)
+                && in.mayReceive(b, off, len, null)
+                && ServiceResponses.areAwaitedOn(b, off, len, receivers);
     }
 
     /** What becomes of a message that has arrived for these queue groups. Uses up a response permit if it needs one. */
-    Arrival judge(Message message, QueueNames queues) {
+    Arrival judge(Message message, QueueNames queues, MatchCache receivers) {
         byte[] b = message.subjectBuffer();
         int off = message.subjectOffset();
         int len = message.subjectLength();
-        if (mayReceive(b, off, len)) {
+        if (mayReceive(b, off, len) || isAwaitedResponse(b, off, len, receivers)) {
             return Arrival.TAKEN;
         }
         if (responses != null && responses.use(b, off, len)) {
@@ -220,7 +247,7 @@ record LeafRules(
         if (in.deniesTopic(b, off, len) || (isHub && !isListed)) {
             return Arrival.FILTERED;
         }
-        return isListed || b[off] == '$' || ServerSubjects.isAckOrServiceReply(b, off, len)
+        return isListed || b[off] == '$' || ServerSubjects.isServiceReply(b, off, len)
                 ? Arrival.DENIED
                 : Arrival.VIOLATION;
     }
@@ -230,7 +257,20 @@ record LeafRules(
         byte[] b = message.subjectBuffer();
         int off = message.subjectOffset();
         int len = message.subjectLength();
-        return "Publish Violation - Subject " + Subjects.quote(b, off, len) + direction.explainReceiving(b, off, len);
+        boolean isOmittedAck = ServerSubjects.isAck(b, off, len) && direction.mayReceive(b, off, len, null);
+        return "Publish Violation - Subject " + Subjects.quote(b, off, len)
+                + (isOmittedAck ? remedyForAck(b, off, len) : direction.explainReceiving(b, off, len));
+    }
+
+    /** Names the entry that an allow list needs for the acks of this consumer, in the format that is in use. */
+    private static String remedyForAck(byte[] b, int off, int len) {
+        int end = off + len;
+        int stream = SubjectAliases.streamInAck(b, off, len);
+        int consumerEnd = Subjects.tokenEnd(b, Math.min(end, Subjects.tokenEnd(b, stream, end) + 1), end);
+        String entry = ACK + (stream - off > ACK.length() ? "*.*." : "")
+                + new String(b, stream, consumerEnd - stream, UTF_8) + ".>";
+        return ": to let the leaf node use this consumer, allow " + Subjects.quote(entry)
+                + " in the publish permissions of its user";
     }
 
     /** Whether {@code message} may be responded to. Replicas trust anything that a server of their cluster publishes, even a response. */
