@@ -21,7 +21,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * The method returns an {@link AuthDecision}, or a {@code CompletionStage} or {@code Mono} of one. If it fails or exceeds
  * the server's timeout, the client is rejected. The request's signature has been verified, and the response is signed with the
- * {@link CalloutIssuer}. All instances of an application share the requests.
+ * {@link CalloutIssuer}. All instances of an application share the requests. Under a backlog, the newest request is decided first, and those
+ * that the server has given up are dropped.
  *
  * <p>All attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions.
  * @since 0.2.0

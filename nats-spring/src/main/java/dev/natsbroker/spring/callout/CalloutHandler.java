@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.callout;
 
 import dev.natsbroker.spring.listener.AsyncResults;
+import dev.natsbroker.spring.listener.ExpiringRequests;
 import dev.natsbroker.spring.listener.ListenerExecutionException;
 import dev.natsbroker.spring.listener.ListenerHandler;
 import dev.natsbroker.spring.listener.ListenerTimeoutException;
@@ -9,6 +10,7 @@ import dev.natsbroker.spring.listener.method.InvalidMessageException;
 import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.messaging.Message;
 
 /** Passes a server's authorization request to the callout method and returns the signed response. Thread-safe. */
-final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler {
+final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler, ExpiringRequests {
     private static final Logger log = LoggerFactory.getLogger(CalloutHandler.class);
 
     /** Header that carries the public curve key of a server that encrypts its request. */
@@ -53,6 +55,17 @@ final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler 
             }
         });
         return answer;
+    }
+
+    /** {@inheritDoc} The signature is not verified, which would cost an overloaded service most: a forger decides only about its own request. */
+    @Override
+    public Duration patienceOf(io.nats.client.Message request) {
+        try {
+            return RequestReader.patienceIn(
+                    SignedToken.readUnverified(issuer.open(request.getData(), xkeyOf(request))));
+        } catch (RuntimeException unreadable) {
+            return PATIENCE_MIN; // it would get no response anyway
+        }
     }
 
     /** Rejects the client immediately instead of letting the server time out. */
@@ -94,7 +107,10 @@ final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler 
     }
 
     private static @Nullable String xkeyOf(ListenerMessage message) {
-        io.nats.client.Message received = message.getNativeMessage();
+        return xkeyOf(message.getNativeMessage());
+    }
+
+    private static @Nullable String xkeyOf(io.nats.client.@Nullable Message received) {
         return received == null || !received.hasHeaders()
                 ? null
                 : received.getHeaders().getFirst(XKEY_HEADER);

@@ -58,6 +58,12 @@ final class RequestReader {
                 expires);
     }
 
+    /** The longest that the server may wait for the response. It rounds both times down to seconds, which can hide up to one. */
+    static Duration patienceIn(JsonValue claims) {
+        long seconds = JsonValueUtils.readLong(claims, "exp", 0) - JsonValueUtils.readLong(claims, "iat", 0);
+        return Duration.ofSeconds(Math.clamp(seconds, 0, Integer.MAX_VALUE) + 1L);
+    }
+
     private static Server server(JsonValue server, String id) {
         return new Server(
                 id,

@@ -26,11 +26,7 @@ final class SignedToken {
      * @throws InvalidMessageException if the input is not a JWT, or the signature is invalid
      */
     static JsonValue read(byte[] text) {
-        String token = new String(text, StandardCharsets.US_ASCII);
-        String[] parts = token.split("\\.", -1);
-        if (parts.length != 3) {
-            throw invalid("it is not a JWT", null);
-        }
+        String[] parts = partsOf(text);
         JsonValue header = json(parts[0]);
         if (!ALGORITHM.equalsIgnoreCase(JsonValueUtils.readString(header, "alg"))) {
             throw invalid("it is not signed with " + ALGORITHM, null);
@@ -41,6 +37,23 @@ final class SignedToken {
             throw invalid("its signature is not that of its issuer", null);
         }
         return claims;
+    }
+
+    /**
+     * Returns what a token claims, which anybody may have written.
+     *
+     * @throws InvalidMessageException if the input is not a JWT
+     */
+    static JsonValue readUnverified(byte[] text) {
+        return json(partsOf(text)[1]);
+    }
+
+    private static String[] partsOf(byte[] text) {
+        String[] parts = new String(text, StandardCharsets.US_ASCII).split("\\.", -1);
+        if (parts.length != 3) {
+            throw invalid("it is not a JWT", null);
+        }
+        return parts;
     }
 
     static InvalidMessageException invalid(String why, @Nullable Exception cause) {

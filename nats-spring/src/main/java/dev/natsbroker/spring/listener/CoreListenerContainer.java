@@ -7,7 +7,11 @@ import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Connection;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +34,10 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
     private final NatsClock clock;
     private volatile @Nullable CoreSubscription subscription;
     private final AtomicLong droppedBefore = new AtomicLong();
+    private final @Nullable ExpiringRequests expiring;
+
+    /** Null unless the handler's requests expire; all other messages wait in the client library. */
+    private volatile @Nullable RequestBacklog backlog;
 
     /** Creates a stopped container that calls {@code handler}. */
     public CoreListenerContainer(
@@ -41,6 +49,7 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
             ListenerObservation observation) {
         super(id, connectionFactory, options.autoStartup(), options.shutdownTimeout());
         this.options = options;
+        this.expiring = handler instanceof ExpiringRequests requests ? requests : null;
         this.clock = connectionFactory.getClock();
         this.slots = new HandlerSlots(id, options.concurrency(), options.executor(), clock);
         // The container's own threads are interrupted on shutdown, and so is the receiving thread when jnats' timer
@@ -65,18 +74,26 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
     @Override
     protected void doStart(Connection connection) {
         slots.open();
+        if (expiring != null) {
+            backlog = new RequestBacklog(getId(), options, expiring, slots, clock, droppedBefore);
+        }
         subscribe(connection);
     }
 
     private void subscribe(Connection connection) {
         CoreSubscription opened = new CoreSubscription(getId(), connection, options, clock);
         subscription = opened;
+        RequestBacklog waiting = backlog;
         opened.open((message, pattern) -> {
             opened.checkDropped();
-            slots.run(
-                    () -> processor.process(connection, message, pattern),
-                    rejected -> processor.reject(connection, message, pattern, rejected),
-                    message.getSubject());
+            Supplier<@Nullable CompletionStage<?>> work = () -> processor.process(connection, message, pattern);
+            Consumer<RejectedExecutionException> rejected =
+                    reason -> processor.reject(connection, message, pattern, reason);
+            if (waiting == null) {
+                slots.run(work, rejected, message.getSubject());
+            } else {
+                waiting.add(message, new HandlerSlots.Task(work, rejected));
+            }
         });
     }
 
@@ -85,7 +102,8 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
         long deadline = clock.deadlineAfter(limit);
         CoreSubscription current = subscription;
         boolean drained = current == null || current.drain(limit);
-        boolean idle = slots.awaitIdle(clock.timeUntil(deadline));
+        RequestBacklog waiting = backlog;
+        boolean idle = (waiting == null || waiting.awaitPassed(deadline)) && slots.awaitIdle(clock.timeUntil(deadline));
         if (!drained || !idle) {
             log.warn(
                     "Listener '{}' still handles {} messages {} ms after it was stopped; they are interrupted",
@@ -94,9 +112,12 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
                     limit.toMillis());
         }
         if (current != null) {
-            reportLost(current.pending());
+            reportLost(current.pending() + (waiting == null ? 0 : waiting.size()));
             slots.refuse();
             forget(current);
+        }
+        if (waiting != null) {
+            waiting.close();
         }
         slots.close();
         invoker.interruptAll();
@@ -145,6 +166,10 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
 
     @Override
     protected @Nullable Long lag() {
+        RequestBacklog waiting = backlog;
+        if (waiting != null) {
+            return (long) waiting.size();
+        }
         CoreSubscription current = subscription;
         return current == null ? 0 : current.pending();
     }

@@ -44,6 +44,9 @@ final class HandlerSlots {
         }
     }
 
+    /** The arguments of {@link #run}, for a message that is kept for later. */
+    record Task(Supplier<@Nullable CompletionStage<?>> work, Consumer<RejectedExecutionException> rejected) {}
+
     HandlerSlots(String id, int concurrency, @Nullable Executor configured, NatsClock clock) {
         this.clock = clock;
         this.id = id;
@@ -81,6 +84,26 @@ final class HandlerSlots {
                     subject);
             return;
         }
+        start(run, task, rejected);
+    }
+
+    /** Waits for a free slot, and only then asks which task is to get it, if any. Returns false if the listener was stopped. */
+    boolean runNext(Supplier<@Nullable Task> choice) {
+        Run run = current;
+        if (!awaitSlot(run)) {
+            return false;
+        }
+        Task task = choice.get();
+        if (task == null) {
+            run.free.release();
+        } else {
+            start(run, task.work(), task.rejected());
+        }
+        return true;
+    }
+
+    private static void start(
+            Run run, Supplier<@Nullable CompletionStage<?>> task, Consumer<RejectedExecutionException> rejected) {
         if (run.executor == null) {
             runHere(run, task);
             return;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param processed messages whose handler succeeded
  * @param failed messages whose handler failed, or that could not be converted to its arguments
  * @param inFlight messages being handled now
- * @param dropped messages that the client library dropped because the listener was too slow
+ * @param dropped messages that were dropped because the listener was too slow
  * @param lag messages pending for the listener, null if unknown; for a JetStream listener, those that are undelivered or unacknowledged
  * @param lagAge age of the oldest message pending for a JetStream listener; zero if there is none, null if unknown
  * @param problem why the listener cannot consume although it should; null if it can, or is paused or stopped

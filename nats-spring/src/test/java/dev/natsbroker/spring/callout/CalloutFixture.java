@@ -8,6 +8,7 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.spring.FixedConnectionFactory;
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.annotation.EnableNats;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.Connection;
@@ -94,10 +95,16 @@ final class CalloutFixture implements BeforeAllCallback, AfterEachCallback, Afte
 
     /** An application with a service; it is closed after the test. */
     AnnotationConfigApplicationContext run(Class<?>... beans) throws Exception {
+        return run(NatsClock.system(), beans);
+    }
+
+    AnnotationConfigApplicationContext run(NatsClock ofApplication, Class<?>... beans) throws Exception {
         Connection connection = connect("auth", "auth");
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         context.registerBean(
-                "connectionFactory", NatsConnectionFactory.class, () -> new FixedConnectionFactory(connection));
+                "connectionFactory",
+                NatsConnectionFactory.class,
+                () -> new FixedConnectionFactory(connection, ofApplication));
         context.registerBean(CalloutIssuer.class, () -> ISSUER);
         context.register(Enabled.class);
         context.register(beans);

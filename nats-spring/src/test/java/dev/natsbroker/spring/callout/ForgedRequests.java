@@ -3,6 +3,7 @@ package dev.natsbroker.spring.callout;
 import io.nats.client.NKey;
 import io.nats.client.support.JsonValue;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,6 +16,20 @@ final class ForgedRequests {
     static String good() throws Exception {
         NKey server = NKey.createServer(new SecureRandom());
         return request(server, String.valueOf(server.getPublicKey()), "nats-authorization-request", Instant.now());
+    }
+
+    /** The login of {@code user} at a server whose clock is {@code ahead}, and which has rounded its timeout to {@code seconds}. */
+    static String login(String user, Duration ahead, long seconds) throws Exception {
+        NKey server = NKey.createServer(new SecureRandom());
+        Instant issued = Instant.now().plus(ahead);
+        Map<String, JsonValue> claims = claims(
+                server,
+                String.valueOf(server.getPublicKey()),
+                "nats-authorization-request",
+                issued.plusSeconds(seconds));
+        claims.put("iat", new JsonValue(issued.getEpochSecond()));
+        claims.get("nats").map.put("connect_opts", new JsonValue(Map.of("user", new JsonValue(user))));
+        return SignedToken.write(server, claims);
     }
 
     static String[] all() throws Exception {
@@ -38,6 +53,11 @@ final class ForgedRequests {
 
     /** Signed by {@code signer}, in the name of {@code serverId}. */
     private static String request(NKey signer, String serverId, String audience, Instant expires) throws Exception {
+        return SignedToken.write(signer, claims(signer, serverId, audience, expires));
+    }
+
+    private static Map<String, JsonValue> claims(NKey signer, String serverId, String audience, Instant expires)
+            throws Exception {
         Map<String, JsonValue> nats = new HashMap<>();
         nats.put("type", new JsonValue("authorization_request"));
         nats.put("user_nkey", new JsonValue("UABC"));
@@ -48,6 +68,6 @@ final class ForgedRequests {
         claims.put("aud", new JsonValue(audience));
         claims.put("exp", new JsonValue(expires.getEpochSecond()));
         claims.put("nats", new JsonValue(nats));
-        return SignedToken.write(signer, claims);
+        return claims;
     }
 }

@@ -7,6 +7,7 @@ import io.nats.client.support.JsonValue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Base64;
@@ -50,5 +51,14 @@ class RequestReaderTest {
 
         String user = claims(answer).map.get("nats").map.get("jwt").string;
         assertThat(claims(user).map.get("aud").string).isEqualTo("$G");
+    }
+
+    /** A timeout of 2.9 seconds is announced as two. */
+    @Test
+    void shouldAllowForTheRoundingOfTheServersTimeout() throws Exception {
+        byte[] request = ForgedRequests.login("a", Duration.ZERO, 2).getBytes(StandardCharsets.US_ASCII);
+
+        assertThat(RequestReader.patienceIn(SignedToken.readUnverified(request)))
+                .isEqualTo(Duration.ofSeconds(3));
     }
 }
