@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param error where that error is; empty if that is unknown, or if there is none
  */
 record ConfigurationFile(List<Path> files, @Nullable BrokerOptions options, String error) {
-    private static final Pattern POSITION = Pattern.compile("(.+?):(\\d+):\\d+: .*", Pattern.DOTALL);
-    private static final Pattern LINE = Pattern.compile("(?:Parse error|variable reference for '.*') on line (\\d+)");
 
     /** Null if one of the files is a pipe, which can be read only once. */
     static @Nullable ConfigurationFile read(Function<ConfigFiles, BrokerOptions> reader) {
@@ -51,15 +49,13 @@ record ConfigurationFile(List<Path> files, @Nullable BrokerOptions options, Stri
                 failure instanceof ConfigException config && !config.errors().isEmpty()
                         ? config.errors().get(0)
                         : "";
-        Matcher position = POSITION.matcher(message);
-        Matcher line = LINE.matcher(message);
-        for (Path file : files) {
-            if (position.matches() && message.startsWith(file + ":")) {
-                return "line " + position.group(2) + " of " + file;
+        // The error of an include follows the position of its statement.
+        for (Path file : files.reversed()) {
+            Matcher position = Pattern.compile("(?:^|[ (])" + Pattern.quote(file.toString()) + ":(\\d+):\\d+")
+                    .matcher(message);
+            if (position.find()) {
+                return "line " + position.group(1) + " of " + file;
             }
-        }
-        if (line.find()) {
-            return "line " + line.group(1) + (files.size() == 1 ? "" : " of one of its files");
         }
         return "";
     }

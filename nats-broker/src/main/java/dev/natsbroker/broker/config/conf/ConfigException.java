@@ -1,13 +1,12 @@
 package dev.natsbroker.broker.config.conf;
 
-import dev.natsbroker.broker.text.UrlSecrets;
 import java.util.List;
 import org.apiguardian.api.API;
 
 /**
  * Thrown for an invalid configuration.
  *
- * <p>The messages match nats-server's, since operators and tools search for them. A syntax error is reported alone, while all invalid values
+ * <p>The messages match nats-server's, since operators and tools search for them, but do not quote what may be a secret. A syntax error is reported alone, while all invalid values
  * are reported together, along with any warnings.
  */
 @API(status = API.Status.STABLE)
@@ -22,11 +21,11 @@ public final class ConfigException extends IllegalArgumentException {
         this(List.of(message), List.of());
     }
 
-    /** Creates an exception with several errors and the warnings of the same configuration. Credentials in URLs are redacted. */
+    /** Creates an exception with several errors and the warnings of the same configuration. Credentials in URLs and seeds are redacted. */
     public ConfigException(List<String> errors, List<String> warnings) {
-        super(UrlSecrets.hide(lines(warnings, errors)));
-        this.errors = errors.stream().map(UrlSecrets::hide).toList();
-        this.warnings = warnings.stream().map(UrlSecrets::hide).toList();
+        super(SecretTexts.hide(lines(warnings, errors)));
+        this.errors = errors.stream().map(SecretTexts::hide).toList();
+        this.warnings = warnings.stream().map(SecretTexts::hide).toList();
     }
 
     /** Creates an exception for an error at a position in a file. */

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigParser {
     private static final int MAX_INCLUDES = 50;
-    private static final String ENVIRONMENT_KEY = "pk";
 
     private final ConfigFiles files;
     private final Function<String, @Nullable String> environment;
@@ -86,8 +85,9 @@ public final class ConfigParser {
     }
 
     private Map<String, ConfigValue> parse(String file, byte[] text) {
-        TreeBuilder builder = new TreeBuilder(file, new Outside(file));
-        new Lexer(new Source(file, text), builder).run();
+        Source source = new Source(file, text);
+        TreeBuilder builder = new TreeBuilder(file, source, new Outside(file));
+        new Lexer(source, builder).run();
         return builder.root();
     }
 
@@ -131,9 +131,9 @@ public final class ConfigParser {
                 if (NativeText.isGarbled(text)) {
                     throw new ConfigException("its value is not ASCII, and " + NativeText.NO_LOCALE);
                 }
-                String assignment = ENVIRONMENT_KEY + "=" + text;
+                String assignment = SecretTexts.ENVIRONMENT_KEY + "=" + text;
                 ConfigValue value =
-                        parse("", assignment.getBytes(StandardCharsets.UTF_8)).get(ENVIRONMENT_KEY);
+                        parse("", assignment.getBytes(StandardCharsets.UTF_8)).get(SecretTexts.ENVIRONMENT_KEY);
                 return value == null ? null : value.at(null, position);
             } finally {
                 openVariables.remove(name);

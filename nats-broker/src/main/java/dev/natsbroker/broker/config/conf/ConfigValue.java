@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A value of a configuration file with its position.
  *
  * <p>Its data is a {@link String}, {@link Boolean}, {@link Long}, {@link Double}, {@link Instant}, a list of values or a map of values by key.
- * It is immutable except for the flag that a variable refers to it, which is set during parsing, so it is confined to the parsing thread.
+ * It is immutable except for two flags, which are set during parsing, so it is confined to the parsing thread.
  */
 public final class ConfigValue {
     private static final Pattern INTEGER = Pattern.compile("(?i)-?[0-9]+([kmgtpe]i?b?)?");
@@ -27,6 +27,7 @@ public final class ConfigValue {
     private final int depth;
     private final long size;
     private boolean referenced;
+    private boolean isBehindSecret;
 
     /** Creates a scalar value. */
     ConfigValue(Object data, ConfigPosition position) {
@@ -77,6 +78,7 @@ public final class ConfigValue {
     ConfigValue at(@Nullable String newKey, ConfigPosition newPosition) {
         ConfigValue moved = new ConfigValue(data, newPosition, newKey, depth, size);
         moved.referenced = referenced;
+        moved.isBehindSecret = isBehindSecret;
         return moved;
     }
 
@@ -94,6 +96,25 @@ public final class ConfigValue {
     /** Whether a variable refers to this value, so that its key need not be a known option. */
     public boolean referenced() {
         return referenced;
+    }
+
+    @Nullable
+    String key() {
+        return key;
+    }
+
+    void markBehindSecret() {
+        isBehindSecret = true;
+    }
+
+    /**
+     * Whether its key may be the rest of a secret that lacks quotes.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public boolean isBehindSecret() {
+        return isBehindSecret;
     }
 
     /** The nesting depth of maps and arrays in this value. */

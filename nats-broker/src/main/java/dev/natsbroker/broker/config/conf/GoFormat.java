@@ -24,7 +24,9 @@ public final class GoFormat {
                     : jsonNumber(number);
         }
         boolean container = value.mapOrNull() != null || value.arrayOrNull() != null;
-        return container ? value.typeName() : String.valueOf(value.data());
+        // A string in the place of the users may be "user:password".
+        boolean isLogin = value.stringOrNull() != null && "users".equalsIgnoreCase(value.key());
+        return container || isLogin ? value.typeName() : String.valueOf(value.data());
     }
 
     /** A duration such as {@code 2m0s}, {@code 1.5s} or {@code 50ms}. */

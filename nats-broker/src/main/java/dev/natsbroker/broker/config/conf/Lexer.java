@@ -67,10 +67,7 @@ final class Lexer {
                 return;
             }
             if (!isBlank(c) && c != '/') {
-                throw source.unexpected(
-                        c,
-                        "Expected a top-level value to end with a new line, comment or EOF, but got '" + shown(c)
-                                + "' instead.");
+                throw source.unexpected(c, "Expected a top-level value to end with a new line, comment or EOF.");
             }
         }
     }
@@ -126,10 +123,7 @@ final class Lexer {
                 source.backup();
                 return true;
             }
-            throw source.unexpected(
-                    c,
-                    "Expected a block-level value to end with a new line, comment or EOF, but got '" + shown(c)
-                            + "' instead.");
+            throw source.unexpected(c, "Expected a block-level value to end with a new line, comment or EOF.");
         }
     }
 
@@ -149,8 +143,7 @@ final class Lexer {
                 return true;
             }
             if (!isLineEnd(c) && !isBlank(c) && c != '/') {
-                throw source.unexpected(
-                        c, "Expected a block-level to end with a '}', but got '" + shown(c) + "' instead.");
+                throw source.unexpected(c, "Expected a block-level to end with a '}'.");
             }
         }
     }
@@ -442,9 +435,7 @@ final class Lexer {
 
     private ConfigException noTerminator(String value, String container, String end, int c) {
         return source.unexpected(
-                c,
-                "Expected " + value + " terminator \",\" or " + container + " terminator \"" + end + "\", but got '"
-                        + shown(c) + "' instead.");
+                c, "Expected " + value + " terminator \",\" or " + container + " terminator \"" + end + "\".");
     }
 
     private void endOfFile() {

@@ -6,7 +6,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.Locale;
 
-/** Parses the numbers and dates of a configuration file. */
+/** Parses the numbers and dates of a configuration file. A {@link NumberFormatException} does not quote its input. */
 final class Numbers {
     private static final String SUFFIXES = "kmgtpe";
 
@@ -18,7 +18,7 @@ final class Numbers {
         while (digits < text.length() && (Character.isDigit(text.charAt(digits)) || text.charAt(digits) == '-')) {
             digits++;
         }
-        long number = parse(text, text.substring(0, digits));
+        long number = parse(text.substring(0, digits));
         String suffix = text.substring(digits).toLowerCase(Locale.ROOT);
         if (suffix.isEmpty()) {
             return number;
@@ -27,7 +27,7 @@ final class Numbers {
         long base = switch (suffix.substring(1)) {
             case "" -> 1000;
             case "b", "i", "ib" -> 1024;
-            default -> throw new ConfigException("expected integer, but got '" + text + "'");
+            default -> throw new NumberFormatException("expected integer");
         };
         for (int i = 0; i < power; i++) {
             number *= base;
@@ -35,17 +35,17 @@ final class Numbers {
         return number;
     }
 
-    private static long parse(String text, String number) {
+    private static long parse(String number) {
         for (int i = 0; i < number.length(); i++) {
             char c = number.charAt(i);
             if (!(c >= '0' && c <= '9') && !(i == 0 && c == '-')) {
-                throw new ConfigException("expected integer, but got '" + text + "'");
+                throw new NumberFormatException("expected integer");
             }
         }
         try {
             return Long.parseLong(number);
         } catch (NumberFormatException e) {
-            throw new ConfigException("integer '" + text + "' is out of the range");
+            throw new NumberFormatException("integer is out of the range");
         }
     }
 
@@ -54,10 +54,10 @@ final class Numbers {
         try {
             number = Double.parseDouble(text);
         } catch (NumberFormatException e) {
-            throw new ConfigException("expected float, but got '" + text + "'");
+            throw new NumberFormatException("expected float");
         }
         if (Double.isInfinite(number)) {
-            throw new ConfigException("float '" + text + "' is out of the range");
+            throw new NumberFormatException("float is out of the range");
         }
         return number;
     }
@@ -73,7 +73,7 @@ final class Numbers {
                             number(text, 17, 19))
                     .toInstant(ZoneOffset.UTC);
         } catch (DateTimeException | NumberFormatException e) {
-            throw new ConfigException("expected Zulu formatted DateTime, but got '" + text + "'");
+            throw new NumberFormatException("expected Zulu formatted DateTime");
         }
     }
 

@@ -21,6 +21,7 @@ final class Source {
     private boolean hasParts;
     private boolean hasSeenUnicode;
     private int start;
+    private int lastStart;
     private int offset;
     private int width;
     private int line = 1;
@@ -100,9 +101,18 @@ final class Source {
         start++;
     }
 
-    /** An error on the line that is being read. */
+    /** An error at the last character that was read. The reason must not quote the input, since any value may be a secret. */
     ConfigException error(String reason) {
-        return new ConfigException("Parse error on line " + line + ": '" + reason + "'");
+        return located(offset - width, "Parse error on line " + line + ": '" + reason + "'");
+    }
+
+    /** An error about the item that has just been completed. */
+    ConfigException errorOfItem(String reason) {
+        return located(lastStart, reason);
+    }
+
+    private ConfigException located(int at, String reason) {
+        return file.isEmpty() ? new ConfigException(reason) : errorAt(Math.max(0, at), reason);
     }
 
     private ConfigException noText(int at) {
@@ -202,6 +212,7 @@ final class Source {
     /** Completes the item, including its buffered parts, and starts the next item here. */
     Item item() {
         Item item = hasParts ? itemOfParts() : new Item(current(), line, start - itemLineStart);
+        lastStart = start;
         start = offset;
         itemLineStart = lineStart;
         return item;

@@ -1,14 +1,17 @@
 package dev.natsbroker.broker.config.conf;
 
 import dev.natsbroker.broker.config.conf.Source.Item;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,18 +25,25 @@ final class TreeBuilder {
     private static final String BCRYPT_PREFIX = "2a$";
 
     private final String file;
+    private final Source source;
     private final References references;
     private final Map<String, ConfigValue> root = new LinkedHashMap<>();
     private final Deque<Object> containers = new ArrayDeque<>();
     private final Deque<Item> keys = new ArrayDeque<>();
+    /** Keys that touch an unquoted secret, as in {@code password: ab,cd}, and so may be its rest. */
+    private final Set<Item> behindSecrets = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private @Nullable Item lastSecret;
     private @Nullable String lastKey;
 
     /**
      * @param file path of the file for positions
+     * @param source gives errors their positions
      * @param references finds included files and the environment
      */
-    TreeBuilder(String file, References references) {
+    TreeBuilder(String file, Source source, References references) {
         this.file = file;
+        this.source = source;
         this.references = references;
         containers.push(root);
     }
@@ -53,8 +63,22 @@ final class TreeBuilder {
     }
 
     void key(Item item) {
+        if (lastSecret != null && touches(lastSecret, item)) {
+            behindSecrets.add(item);
+            lastSecret = item;
+        }
         keys.push(item);
         lastKey = item.text();
+    }
+
+    /** Whether only one separator stands between them. */
+    private static boolean touches(Item first, Item second) {
+        int length = first.text().getBytes(StandardCharsets.UTF_8).length;
+        return first.line() == second.line() && first.column() + length + 1 == second.column();
+    }
+
+    private String currentKey() {
+        return keys.isEmpty() ? "" : keys.element().text();
     }
 
     void text(Item item) {
@@ -71,15 +95,32 @@ final class TreeBuilder {
     }
 
     void integer(Item item) {
-        add(Numbers.integer(item.text()), item);
+        try {
+            add(Numbers.integer(item.text()), item);
+        } catch (NumberFormatException e) {
+            throw unreadable(e);
+        }
     }
 
     void decimal(Item item) {
-        add(Numbers.decimal(item.text()), item);
+        try {
+            add(Numbers.decimal(item.text()), item);
+        } catch (NumberFormatException e) {
+            throw unreadable(e);
+        }
     }
 
     void date(Item item) {
-        add(Numbers.date(item.text()), item);
+        try {
+            add(Numbers.date(item.text()), item);
+        } catch (NumberFormatException e) {
+            throw unreadable(e);
+        }
+    }
+
+    /** Without the value, which may be a password that looks like a number. */
+    private ConfigException unreadable(NumberFormatException failure) {
+        return source.errorOfItem(failure.getMessage() + "; if the value is text, put it in quotes");
     }
 
     void variable(Item item) {
@@ -90,8 +131,11 @@ final class TreeBuilder {
         }
         ConfigValue value = lookUp(item);
         if (value == null) {
-            throw new ConfigException(
-                    "variable reference for '" + name + "' on line " + item.line() + " can not be found");
+            String missing = " on line " + item.line() + " can not be found";
+            throw source.errorOfItem(
+                    SecretTexts.mayShowVariable(currentKey(), name)
+                            ? "variable reference for '" + name + "'" + missing
+                            : "variable reference" + missing + "; define it, or put the value in quotes if it is text");
         }
         add(value);
     }
@@ -105,7 +149,7 @@ final class TreeBuilder {
         try {
             return references.environment(item.text(), position(item));
         } catch (ConfigException e) {
-            throw new ConfigException("variable reference for '" + item.text() + "' on line " + item.line()
+            throw source.errorOfItem("variable reference for '" + item.text() + "' on line " + item.line()
                     + " could not be parsed: " + e.getMessage());
         }
     }
@@ -120,7 +164,7 @@ final class TreeBuilder {
                 add(value);
             });
         } catch (ConfigException e) {
-            throw new ConfigException("error parsing include file '" + item.text() + "', " + e.getMessage());
+            throw source.errorOfItem("error parsing include file '" + item.text() + "', " + e.getMessage());
         }
     }
 
@@ -161,6 +205,9 @@ final class TreeBuilder {
     }
 
     private void add(Object data, Item item) {
+        if (SecretTexts.isKeyOfSecret(currentKey()) || behindSecrets.contains(keys.peek())) {
+            lastSecret = item;
+        }
         add(new ConfigValue(data, position(item)));
     }
 
@@ -180,6 +227,10 @@ final class TreeBuilder {
         }
         Item key = keys.pop();
         ConfigPosition place = new ConfigPosition(value.position().file(), key.line(), key.column());
-        ((Map<String, ConfigValue>) container).put(key.text(), value.at(key.text(), place));
+        ConfigValue stored = value.at(key.text(), place);
+        if (behindSecrets.contains(key)) {
+            stored.markBehindSecret();
+        }
+        ((Map<String, ConfigValue>) container).put(key.text(), stored);
     }
 }

@@ -4,7 +4,6 @@ import static dev.natsbroker.broker.config.conf.Characters.isBlank;
 import static dev.natsbroker.broker.config.conf.Characters.isDigit;
 import static dev.natsbroker.broker.config.conf.Characters.isLineEnd;
 import static dev.natsbroker.broker.config.conf.Characters.isSizeSuffix;
-import static dev.natsbroker.broker.config.conf.Characters.shown;
 
 import java.util.Locale;
 import java.util.Set;
@@ -152,7 +151,7 @@ final class ValueLexer {
             case '"' -> source.setAside(new byte[] {'"'});
             case '\\' -> source.setAside(new byte[] {'\\'});
             default ->
-                throw source.error("Invalid escape character '" + shown(c) + "'. Only the following escape"
+                throw source.error("Invalid escape character. Only the following escape"
                         + " characters are allowed: \\xXX, \\t, \\n, \\r, \\\", \\\\.");
         }
     }
@@ -167,7 +166,7 @@ final class ValueLexer {
         int high = Character.digit((char) (digits[0] & 0xFF), 16);
         int low = digits.length < 2 ? -1 : Character.digit((char) (digits[1] & 0xFF), 16);
         if (high < 0 || low < 0) {
-            throw source.error("Expected two hexadecimal digits after '\\x', but got '" + Source.text(digits) + "'");
+            throw source.error("Expected two hexadecimal digits after '\\x'");
         }
         source.setAside(new byte[] {(byte) (high << 4 | low)});
     }
@@ -260,11 +259,10 @@ final class ValueLexer {
             char expected = DATE_AFTER_YEAR.charAt(i);
             int c = source.next();
             if (expected == '0' && !isDigit(c)) {
-                throw source.error("Expected digit in ISO8601 datetime, but found '" + shown(c) + "' instead.");
+                throw source.error("Expected digit in ISO8601 datetime.");
             }
             if (expected != '0' && expected != c) {
-                throw source.error(
-                        "Expected '" + expected + "' in ISO8601 datetime, but found '" + shown(c) + "' instead.");
+                throw source.error("Expected '" + expected + "' in ISO8601 datetime.");
             }
         }
         tree.date(source.item());
@@ -276,7 +274,7 @@ final class ValueLexer {
             throw source.error("Floats must start with a digit, not '.'.");
         }
         if (!isDigit(c)) {
-            throw source.error("Expected a digit but got '" + shown(c) + "'.");
+            throw source.error("Expected a digit.");
         }
         while (isDigit(c)) {
             c = source.next();
@@ -295,7 +293,7 @@ final class ValueLexer {
     private void fraction() {
         int c = source.next();
         if (!isDigit(c)) {
-            throw source.error("Floats must have a digit after the '.', but got '" + shown(c) + "' instead.");
+            throw source.error("Floats must have a digit after the '.'.");
         }
         while (isDigit(c)) {
             c = source.next();

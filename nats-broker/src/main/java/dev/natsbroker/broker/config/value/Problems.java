@@ -33,7 +33,11 @@ public final class Problems {
     /** Reports an unknown key, unless it is used as a variable. */
     public void unknownField(String key, ConfigValue value) {
         if (!value.referenced()) {
-            error(value, "unknown field " + GoFormat.quote(key));
+            error(
+                    value,
+                    value.isBehindSecret()
+                            ? "unknown field right behind a secret; if it is a part of the secret, put that in quotes"
+                            : "unknown field " + GoFormat.quote(key));
         }
     }
 

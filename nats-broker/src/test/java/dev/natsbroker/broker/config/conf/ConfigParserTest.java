@@ -103,32 +103,23 @@ class ConfigParserTest {
         assertThat(value(text)).isEqualTo(expected);
     }
 
-    /** Texts as nats-server 2.15.1 prints them for the same files. */
+    /** Texts as nats-server 2.15.1 prints them for the same files, but without the input that they quote. */
     static List<Object[]> syntaxErrors() {
         return List.of(new Object[][] {
             {"foo", "config is invalid (:1:3)"},
             {"= 1", "Parse error on line 1: 'Unexpected key separator '=''"},
             {"a =\n1", "Parse error on line 2: 'Expected value but found new line'"},
-            {
-                "a 1 2",
-                "Parse error on line 1: 'Expected a top-level value to end with a new line, comment or EOF, but got"
-                        + " '2' instead.'"
-            },
-            {
-                "{ a: 1",
-                "Parse error on line 1: 'Expected a block-level value to end with a new line, comment or EOF, but"
-                        + " got '\0' instead.'"
-            },
-            {"{{ a: 1 } x }", "Parse error on line 1: 'Expected a block-level to end with a '}', but got 'x' instead.'"
-            },
+            {"a 1 2", "Parse error on line 1: 'Expected a top-level value to end with a new line, comment or EOF.'"},
+            {"{ a: 1", "Parse error on line 1: 'Expected a block-level value to end with a new line, comment or EOF.'"},
+            {"{{ a: 1 } x }", "Parse error on line 1: 'Expected a block-level to end with a '}'.'"},
             {"/ 1", "Parse error on line 1: 'Unexpected EOF.'"},
             {"a: 'x", "Parse error on line 1: 'Unexpected EOF.'"},
             {
                 "a: \"\\q\"",
-                "Parse error on line 1: 'Invalid escape character 'q'. Only the following escape characters are"
+                "Parse error on line 1: 'Invalid escape character. Only the following escape characters are"
                         + " allowed: \\xXX, \\t, \\n, \\r, \\\", \\\\.'"
             },
-            {"a: \"\\xzz\"", "Parse error on line 1: 'Expected two hexadecimal digits after '\\x', but got 'zz''"},
+            {"a: \"\\xzz\"", "Parse error on line 1: 'Expected two hexadecimal digits after '\\x''"},
             {
                 "a: \"\\x4\n\"",
                 "Parse error on line 2: 'Expected two hexadecimal digits after '\\x', but hit end of line'"
@@ -136,13 +127,11 @@ class ConfigParserTest {
             {"a: [1,,2]", "Parse error on line 1: 'Unexpected array value terminator ','.'"},
             {
                 "a: [1 2]",
-                "Parse error on line 1: 'Expected an array value terminator \",\" or an array terminator \"]\","
-                        + " but got '2' instead.'"
+                "Parse error on line 1: 'Expected an array value terminator \",\" or an array terminator \"]\".'"
             },
             {
                 "a { b: 1 c: 2 }",
-                "Parse error on line 1: 'Expected a map value terminator \",\" or a map terminator \"}\","
-                        + " but got 'c' instead.'"
+                "Parse error on line 1: 'Expected a map value terminator \",\" or a map terminator \"}\".'"
             },
             {"a { b: , }", "Parse error on line 1: 'Unexpected map value terminator \",\".'"},
             {"a { = 1 }", "Parse error on line 1: 'Unexpected key separator '='.'"},
@@ -154,15 +143,18 @@ class ConfigParserTest {
             {"a: (\nx", "Parse error on line 2: 'Unexpected EOF processing block.'"},
             {"a: .5", "Parse error on line 1: 'Floats must start with a digit'"},
             {"a: -.5", "Parse error on line 1: 'Floats must start with a digit, not '.'.'"},
-            {"a: -x", "Parse error on line 1: 'Expected a digit but got 'x'.'"},
-            {"a: 1.x", "Parse error on line 1: 'Floats must have a digit after the '.', but got 'x' instead.'"},
+            {"a: -x", "Parse error on line 1: 'Expected a digit.'"},
+            {"a: 1.x", "Parse error on line 1: 'Floats must have a digit after the '.'.'"},
             {"a: 1-2", "Parse error on line 1: 'All ISO8601 dates must be in full Zulu form.'"},
-            {"a: 2016-05-04 ", "Parse error on line 1: 'Expected 'T' in ISO8601 datetime, but found ' ' instead.'"},
-            {"a: 2016-0x", "Parse error on line 1: 'Expected digit in ISO8601 datetime, but found 'x' instead.'"},
-            {"a: 2016-15-04T18:53:41Z", "expected Zulu formatted DateTime, but got '2016-15-04T18:53:41Z'"},
-            {"a: 99999999999999999999", "integer '99999999999999999999' is out of the range"},
+            {"a: 2016-05-04 ", "Parse error on line 1: 'Expected 'T' in ISO8601 datetime.'"},
+            {"a: 2016-0x", "Parse error on line 1: 'Expected digit in ISO8601 datetime.'"},
+            {"a: 2016-15-04T18:53:41Z", "expected Zulu formatted DateTime; if the value is text, put it in quotes"},
+            {"a: 99999999999999999999", "integer is out of the range; if the value is text, put it in quotes"},
             {"\na: $NOPE", "variable reference for 'NOPE' on line 2 can not be found"},
-            {"a: $2b$11$x", "variable reference for '2b$11$x' on line 1 can not be found"},
+            {
+                "a: $2b$11$x",
+                "variable reference on line 1 can not be found; define it, or put the value in quotes if it is text"
+            },
             {"include nope", "error parsing include file 'nope', open nope: no such file or directory"},
             {"include", "config is invalid (:1:7)"},
             {"include [x]", "Parse error on line 1: 'Expected include value but found start of an array'"},
@@ -228,7 +220,8 @@ class ConfigParserTest {
         files.put("inc", "a: $V");
 
         assertThatThrownBy(() -> parser.parseFile("main"))
-                .hasMessage("error parsing include file 'inc', variable reference for 'V' on line 1 can not be found");
+                .hasMessage(
+                        "main:2:9: error parsing include file 'inc', inc:1:5: variable reference for 'V' on line 1 can not be found");
     }
 
     @Test
@@ -237,8 +230,9 @@ class ConfigParserTest {
         files.put("inc", "include main");
 
         assertThatThrownBy(() -> parser.parseFile("main"))
-                .hasMessage("error parsing include file 'inc', error parsing include file 'main', file 'main' includes"
-                        + " itself");
+                .hasMessage(
+                        "main:1:9: error parsing include file 'inc', inc:1:9: error parsing include file 'main', file 'main' includes"
+                                + " itself");
     }
 
     @ParameterizedTest
@@ -278,7 +272,8 @@ class ConfigParserTest {
 
     @Test
     void shouldRejectAnUnknownSizeSuffix() {
-        assertThatThrownBy(() -> parser.parseText("a: 1kbb")).hasMessage("expected integer, but got '1kbb'");
+        assertThatThrownBy(() -> parser.parseText("a: 1kbb"))
+                .hasMessage("expected integer; if the value is text, put it in quotes");
     }
 
     @Test
