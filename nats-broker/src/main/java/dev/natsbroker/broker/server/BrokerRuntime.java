@@ -234,6 +234,7 @@ public final class BrokerRuntime {
             BrokerOptions given = null;
             try {
                 given = source.get();
+                configuration.requireFiles(given);
                 applyAndWarn(given);
             } catch (IllegalArgumentException e) {
                 configuration.rejected(given, state.options());

@@ -49,6 +49,7 @@ final class ConfigurationWatch {
     private volatile List<String> deferred = List.of();
     private volatile @Nullable Verdict verdict;
     private volatile boolean hasFile;
+    private final ApplicationFiles ofApplication = new ApplicationFiles();
 
     /** @param reader reads the options as a start would; null if an application has made them, from a file or not */
     ConfigurationWatch(Environment environment, @Nullable Function<ConfigFiles, BrokerOptions> reader) {
@@ -65,12 +66,26 @@ final class ConfigurationWatch {
         rejection.set(null);
         verdict = null;
         deferred = needRestart;
+        if (reader == null) {
+            ofApplication.applied(options);
+        }
         if (reader != null || options.process().configFile() == null) {
             hasFile = options.process().configFile() != null;
         } else {
             // An application may have read the file from another source, or with variables of its own.
             ConfigurationFile file = read(options);
             hasFile = file != null && file.isInEffect(options);
+        }
+    }
+
+    /**
+     * Checks the files behind an application's reload. The owner of a reader knows all its sources, and checks them itself.
+     *
+     * @throws IllegalArgumentException if a file that has supplied options is empty now
+     */
+    void requireFiles(BrokerOptions wanted) {
+        if (reader == null) {
+            ofApplication.require(wanted);
         }
     }
 

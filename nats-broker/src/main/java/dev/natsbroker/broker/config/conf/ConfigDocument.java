@@ -11,8 +11,9 @@ import java.util.Map;
  * @param file path of the file as it was given; empty for text without a file
  * @param values top-level values by key, in the order of the file
  * @param notes informational messages for the author of the file
+ * @param sources the file, its includes and their variables
  */
-public record ConfigDocument(String file, Map<String, ConfigValue> values, List<String> notes) {
+public record ConfigDocument(String file, Map<String, ConfigValue> values, List<String> notes, ConfigSources sources) {
 
     /** Copies the collections. */
     public ConfigDocument {
@@ -22,7 +23,7 @@ public record ConfigDocument(String file, Map<String, ConfigValue> values, List<
 
     /** Creates a document without notes. */
     public ConfigDocument(String file, Map<String, ConfigValue> values) {
-        this(file, values, List.of());
+        this(file, values, List.of(), ConfigSources.NONE);
     }
 
     /** {@code sha256:} and the hash of the values written as JSON, equal to nats-server's for the same file. */

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,9 @@ public final class ConfigParser {
     private final Deque<String> openFiles = new ArrayDeque<>();
     private final List<String> notes = new ArrayList<>();
     private final Set<String> openVariables = new LinkedHashSet<>();
+    private final Set<Path> supplying = new HashSet<>();
+    private final Set<Path> empty = new HashSet<>();
+    private final Set<String> variables = new HashSet<>();
 
     /**
      * Creates a parser.
@@ -52,8 +56,11 @@ public final class ConfigParser {
      */
     public ConfigDocument parseFile(String path) {
         notes.clear();
+        supplying.clear();
+        empty.clear();
+        variables.clear();
         Map<String, ConfigValue> values = read(path);
-        return new ConfigDocument(path, values, notes);
+        return new ConfigDocument(path, values, notes, new ConfigSources(supplying, empty, variables));
     }
 
     /**
@@ -78,7 +85,14 @@ public final class ConfigParser {
             if (SavedText.isUtf16(saved)) {
                 notes.add(path + ": read as UTF-16; save it as UTF-8 for other programs");
             }
-            return parse(path, SavedText.toUtf8(saved));
+            byte[] text = SavedText.toUtf8(saved);
+            Map<String, ConfigValue> values = parse(path, text);
+            if (!values.isEmpty()) {
+                supplying.add(Path.of(path));
+            } else if (Source.text(text).isBlank()) {
+                empty.add(Path.of(path));
+            }
+            return values;
         } finally {
             openFiles.pop();
         }
@@ -124,6 +138,7 @@ public final class ConfigParser {
                 throw new ConfigException("variable reference cycle for '" + name + "'");
             }
             try {
+                variables.add(name);
                 String text = environment.apply(name);
                 if (text == null) {
                     return null;

@@ -70,7 +70,8 @@ public final class OptionsReader {
                     problems.warnings(),
                     Stream.concat(notes.stream(), DeniedReaders.noteOn(built).stream())
                             .toList(),
-                    empty);
+                    empty,
+                    document.sources());
         } catch (IllegalArgumentException e) {
             throw new ConfigException(document.file() + ": " + e.getMessage());
         }
