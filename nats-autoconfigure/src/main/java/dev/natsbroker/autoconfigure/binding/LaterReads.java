@@ -4,11 +4,9 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.annotation.Value;
@@ -16,15 +14,12 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
-import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Finds the names that may be read after the start: by lazy and scoped beans, and by placeholders in properties that are not in use. */
-final class LaterReads {
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(nats[._][^:}]+)", Pattern.CASE_INSENSITIVE);
-
+public final class LaterReads {
     private final Set<String> names = new HashSet<>();
 
     private LaterReads() {}
@@ -32,18 +27,20 @@ final class LaterReads {
     /** Each stands for the names below it too. */
     static Set<String> of(ConfigurableListableBeanFactory beans, List<EnumerablePropertySource<?>> sources) {
         LaterReads reads = new LaterReads();
-        for (EnumerablePropertySource<?> source : sources) {
-            if (source.getSource() instanceof Map<?, ?> values) { // asking the source might decrypt or fetch a value
-                values.values().forEach(value -> reads.addPlaceholders(String.valueOf(value)));
-            } else if (source instanceof CommandLinePropertySource<?>) {
-                Stream.of(source.getPropertyNames())
-                        .forEach(name -> reads.addPlaceholders(String.valueOf(source.getProperty(name))));
-            }
-        }
+        Placeholders.in(sources).stream().filter(PropertyReads::isBelowNats).forEach(reads.names::add);
         for (String name : beans.getBeanDefinitionNames()) {
             if (!beans.containsSingleton(name)) {
                 reads.addBean(beans, name);
             }
+        }
+        return reads.names;
+    }
+
+    /** The names that any bean refers to, whether it exists yet or not. */
+    public static Set<String> ofAll(ConfigurableListableBeanFactory beans) {
+        LaterReads reads = new LaterReads();
+        for (String name : beans.getBeanDefinitionNames()) {
+            reads.addBean(beans, name);
         }
         return reads.names;
     }
@@ -83,6 +80,6 @@ final class LaterReads {
     }
 
     private void addPlaceholders(String text) {
-        PLACEHOLDER.matcher(text).results().forEach(placeholder -> names.add(placeholder.group(1)));
+        Placeholders.in(text).stream().filter(PropertyReads::isBelowNats).forEach(names::add);
     }
 }

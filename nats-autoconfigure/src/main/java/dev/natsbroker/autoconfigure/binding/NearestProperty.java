@@ -19,7 +19,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
 /** Says which property may have been meant by one that nothing has read. */
-final class NearestProperty {
+public final class NearestProperty {
     private static final String ANY = "<name>";
 
     /** The cost of a letter too many. A missing one costs 1, because whole words are often left out. */
@@ -117,8 +117,13 @@ final class NearestProperty {
 
     /** Whether two names differ, but by no more than one wrong letter. */
     static boolean isMisspelling(String written, String known) {
-        int distance = distance(letters(written), letters(known));
+        int distance = distanceOfNames(written, known);
         return distance > 0 && distance <= SURPLUS + 1;
+    }
+
+    /** How much two names differ, whatever their case and punctuation. */
+    public static int distanceOfNames(String written, String known) {
+        return distance(letters(written), letters(known));
     }
 
     private static int distance(String written, String known) {

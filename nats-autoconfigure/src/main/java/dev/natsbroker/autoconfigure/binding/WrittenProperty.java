@@ -14,18 +14,18 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.StringUtils;
 
 /** A property below {@code nats}, or such an environment variable, as its source spells it. */
-record WrittenProperty(String name, PropertySource<?> source) {
+public record WrittenProperty(String name, PropertySource<?> source) {
     /** What Kubernetes and Docker set for any service whose name begins with nats, and the variables of the server's launcher. */
     private static final Pattern OF_PLATFORM =
             Pattern.compile(".*_SERVICE_(HOST|PORT(_.*)?)|.*_PORT_\\d+_(TCP|UDP|SCTP)(_.*)?|NATS_(ENV|SERVER)_.*");
 
     private static final Pattern ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
 
-    boolean isVariable() {
+    public boolean isVariable() {
         return source instanceof SystemEnvironmentPropertySource && name.indexOf('.') < 0;
     }
 
-    boolean isOfPlatform() {
+    public boolean isOfPlatform() {
         return OF_PLATFORM.matcher(name).matches()
                 || (name.endsWith("_PORT")
                         && ADDRESS.matcher(String.valueOf(source.getProperty(name)))
@@ -33,7 +33,7 @@ record WrittenProperty(String name, PropertySource<?> source) {
     }
 
     /** Without a value that has become a part of the name, as in {@code --nats.password:secret}. */
-    String printableName() {
+    public String printableName() {
         return name.replaceFirst("(?s)^((?:\\[[^]]*]|[\\w.-])*+).+", "$1...");
     }
 
@@ -52,10 +52,15 @@ record WrittenProperty(String name, PropertySource<?> source) {
         return Stream.of(keyOf(elements), variableOf(elements, ""), variableOf(elements, "_"));
     }
 
-    boolean isWithin(String block) {
+    public boolean isWithin(String block) {
         String separator = isVariable() ? "_" : ".";
         String own = key() + separator;
         return keysOf(block).anyMatch(key -> own.startsWith(key + separator));
+    }
+
+    /** Whether a placeholder with this name finds the property. */
+    public boolean isNamedBy(String placeholder) {
+        return keysOf(placeholder).anyMatch(key()::equals);
     }
 
     String origin() {

@@ -26,8 +26,10 @@ import org.springframework.util.ObjectUtils;
  *
  * @param sources the property sources, with the names and short forms of {@code nats.conf} translated
  * @param binder reads these sources
+ * @param unknown the variables that are no property
  */
-record BoundProperties(OptionProperties values, List<ConfigurationPropertySource> sources, Binder binder) {
+record BoundProperties(
+        OptionProperties values, List<ConfigurationPropertySource> sources, Binder binder, UnknownProperties unknown) {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(NatsBrokerOptionsMapper.class);
 
@@ -47,21 +49,34 @@ record BoundProperties(OptionProperties values, List<ConfigurationPropertySource
             Iterable<ConfigurationPropertySource> written, PlaceholdersResolver placeholders, BindHandler handler) {
         List<ConfigurationPropertySource> sources = new ArrayList<>();
         written.forEach(source -> sources.add(TranslatedSource.of(source, placeholders)));
+        UnknownProperties unknown = new UnknownProperties(sources);
         Binder binder = new Binder(sources, placeholders, ValueForms.converters());
-        OtherProperties others = new OtherProperties(new ValueForms(handler, placeholders));
+        OtherProperties others = new OtherProperties(new ValueForms(handler, placeholders), unknown);
         NatsBrokerProperties released =
                 binder.bindOrCreate(WrittenName.ROOT, Bindable.of(NatsBrokerProperties.class), others);
         return new BoundProperties(
-                new OptionProperties(released, Map.copyOf(others.bound)), List.copyOf(sources), binder);
+                new OptionProperties(released, Map.copyOf(others.bound)), List.copyOf(sources), binder, unknown);
     }
 
     /** Binds the declared properties that the released record lacks, before the binding of that record is finished. */
     private static final class OtherProperties extends AbstractBindHandler {
 
         private final Map<String, Object> bound = new HashMap<>();
+        private final UnknownProperties unknown;
 
-        OtherProperties(BindHandler parent) {
+        OtherProperties(BindHandler parent, UnknownProperties unknown) {
             super(parent);
+            this.unknown = unknown;
+        }
+
+        /** The names come first, because Spring Boot's report of an unknown one has its value. */
+        @Override
+        public <T> @Nullable Bindable<T> onStart(
+                ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+            if (name.equals(WrittenName.ROOT)) {
+                unknown.check();
+            }
+            return super.onStart(name, target, context);
         }
 
         @Override

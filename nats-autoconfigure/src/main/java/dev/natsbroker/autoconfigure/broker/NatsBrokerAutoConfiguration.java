@@ -1,14 +1,19 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import dev.natsbroker.autoconfigure.binding.LaterReads;
 import dev.natsbroker.autoconfigure.binding.StrictBinding;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.disk.Disk;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -58,15 +63,21 @@ public final class NatsBrokerAutoConfiguration {
             BrokerBinding binding,
             ObjectProvider<SslBundles> sslBundles,
             ObjectProvider<EmbeddedBrokerOptions> embedded,
-            ObjectProvider<NatsBrokerOptionsCustomizer> customizers) {
+            ObjectProvider<NatsBrokerOptionsCustomizer> customizers,
+            ConfigurableListableBeanFactory beans) {
         NatsBrokerOptionsMapper mapper =
                 new NatsBrokerOptionsMapper(name -> sslBundles.getObject().getBundle(name));
         Consumer<BrokerOptionsBuilder> defaults = builder -> {
             JetStreamMapping.enableIfConfigured(builder, binding.bound().sources());
             embedded.ifAvailable(ofEmbedded -> ofEmbedded.applyTo(builder));
         };
-        BrokerOptionsBuilder builder =
-                mapper.map(binding.valuesWith(properties), binding.bound()::isSet, defaults).toBuilder();
+        LoadedConfig loaded = mapper.map(binding.valuesWith(properties), binding.bound()::isSet, defaults);
+        binding.bound()
+                .unknown()
+                .requireUsed(
+                        () -> Stream.concat(loaded.sources().variables().stream(), LaterReads.ofAll(beans).stream())
+                                .collect(Collectors.toSet()));
+        BrokerOptionsBuilder builder = loaded.options().toBuilder();
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         BrokerOptions options = builder.build();
         new EmptyLogins(binding.bound().binder()).check(options);

@@ -10,10 +10,12 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.Declarations;
 import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.config.conf.ConfigSources;
 import dev.natsbroker.broker.config.option.Declaration;
 import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.config.option.OptionValues;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -58,19 +60,41 @@ public final class NatsBrokerOptionsMapper {
      *
      * @throws org.springframework.boot.context.properties.bind.BindException if a property is unknown, has a wrong type, or would not be read
      *     as it is written
-     * @throws IllegalArgumentException if a value is out of range, contradicts another value, or is an empty credential
+     * @throws IllegalArgumentException if a variable is unknown, or a value is out of range, contradicts another value, or is an empty credential
      * @throws dev.natsbroker.broker.config.conf.ConfigException if the configuration file cannot be read or has errors
      */
     public static BrokerOptions bind(Environment environment) {
+        Result result = read(environment);
+        result.unknown().requireUsed(result.sources()::variables);
+        return result.options();
+    }
+
+    /**
+     * The options of an environment.
+     *
+     * @param sources those of the configuration file
+     * @param unknown the variables that the caller has to check
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public record Result(BrokerOptions options, ConfigSources sources, UnknownProperties unknown) {}
+
+    /**
+     * Like {@link #bind}, for a caller that reads further files.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static Result read(Environment environment) {
         BoundProperties bound = propertiesOf(environment);
-        BrokerOptions options = new NatsBrokerOptionsMapper(name -> bundle(environment, name))
+        LoadedConfig loaded = new NatsBrokerOptionsMapper(name -> bundle(environment, name))
                 .map(
                         bound.values(),
                         bound::isSet,
                         builder -> JetStreamMapping.enableIfConfigured(builder, bound.sources()));
-        new EmptyLogins(bound.binder()).check(options);
-        TrustMapping.requireInForce(bound.values(), options);
-        return options;
+        new EmptyLogins(bound.binder()).check(loaded.options());
+        TrustMapping.requireInForce(bound.values(), loaded.options());
+        return new Result(loaded.options(), loaded.sources(), bound.unknown());
     }
 
     /**
@@ -122,7 +146,8 @@ public final class NatsBrokerOptionsMapper {
      */
     @API(status = API.Status.INTERNAL)
     public BrokerOptions map(NatsBrokerProperties properties) {
-        return map(new OptionProperties(properties, Map.of()), property -> false, builder -> {});
+        return map(new OptionProperties(properties, Map.of()), property -> false, builder -> {})
+                .options();
     }
 
     /**
@@ -130,7 +155,7 @@ public final class NatsBrokerOptionsMapper {
      *
      * @param isSet tells a property that is set to its default from one that is not set
      */
-    BrokerOptions map(OptionProperties properties, Predicate<String> isSet, Consumer<BrokerOptionsBuilder> defaults) {
+    LoadedConfig map(OptionProperties properties, Predicate<String> isSet, Consumer<BrokerOptionsBuilder> defaults) {
         OptionValues values = properties.declaredValues();
         for (Option<String> host : Declarations.hosts()) {
             if (!isSet.test(propertyOf(host)) && host.defaultValue().equals(values.get(host))) {
@@ -145,20 +170,21 @@ public final class NatsBrokerOptionsMapper {
         BrokerOptionsBuilder builder = BrokerOptions.builder().overlay(values);
         defaults.accept(builder);
         Path file = properties.released().configFile();
-        BrokerOptions options = file == null ? builder.build() : withFile(file, builder.build());
-        requireOneKindOfLogin(options);
-        return options;
+        LoadedConfig loaded =
+                file == null ? new LoadedConfig(builder.build(), List.of()) : withFile(file, builder.build());
+        requireOneKindOfLogin(loaded.options());
+        return loaded;
     }
 
     private static String propertyOf(Option<?> option) {
         return Objects.requireNonNull(((Declaration<?>) option).property());
     }
 
-    private static BrokerOptions withFile(Path file, BrokerOptions base) {
+    private static LoadedConfig withFile(Path file, BrokerOptions base) {
         LoadedConfig loaded = ConfigLoader.ofProcess(MappingCheck.NONE).load(file.toString(), base);
         loaded.warnings().forEach(LOGGER::warn);
         loaded.notes().forEach(LOGGER::warn);
-        return loaded.options();
+        return loaded;
     }
 
     /** The configuration parser checks this too, but here the two kinds of credentials may come from different sources. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import dev.natsbroker.autoconfigure.binding.WrittenProperty;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,6 +15,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.origin.PropertySourceOrigin;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
  * A property source in which the names and short forms of {@code nats.conf} are replaced by the corresponding properties. Each source is
@@ -48,6 +51,10 @@ final class TranslatedSource implements IterableConfigurationPropertySource {
 
     private void translate(ConfigurationProperty property, PlaceholdersResolver placeholders) {
         ConfigurationPropertyName written = property.getName();
+        if (isOfPlatform(property)) {
+            removed.add(written);
+            return;
+        }
         WrittenName name = ConfNames.resolve(new WrittenName(written));
         if (ConfNames.isWithoutEffect(name)) {
             LOGGER.warn("{} has no effect in this server; remove it", WrittenName.show(written, property));
@@ -61,6 +68,13 @@ final class TranslatedSource implements IterableConfigurationPropertySource {
             values.forEach(
                     (target, value) -> add(new ConfigurationProperty(target, value, property.getOrigin()), property));
         }
+    }
+
+    /** Such as {@code NATS_BROKER_PORT=tcp://10.0.0.5:4222}, which Kubernetes sets for a service named {@code nats-broker}. */
+    private static boolean isOfPlatform(ConfigurationProperty property) {
+        return property.getOrigin() instanceof PropertySourceOrigin origin
+                && origin.getPropertySource() instanceof SystemEnvironmentPropertySource variables
+                && new WrittenProperty(origin.getPropertyName(), variables).isOfPlatform();
     }
 
     /** An otherwise empty {@code jetstream} block still enables JetStream. */
