@@ -1,7 +1,8 @@
 package dev.natsbroker.app;
 
 import dev.natsbroker.broker.config.BrokerOptions;
-import java.util.function.Consumer;
+import dev.natsbroker.broker.config.conf.ConfigSources;
+import java.util.function.BiConsumer;
 
 /** The source of the options that apply where neither flags nor file set a value. */
 interface BaseOptions {
@@ -10,7 +11,7 @@ interface BaseOptions {
      *
      * @throws UnusableOptionsException if they cannot be read
      */
-    void reread(Consumer<BrokerOptions> reload);
+    void reread(BiConsumer<BrokerOptions, ConfigSources> reload);
 
     /** Whether the source differs from what was last read. */
     boolean hasChanged();

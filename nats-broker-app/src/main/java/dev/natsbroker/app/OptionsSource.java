@@ -7,7 +7,9 @@ import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.WeightedDestination;
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
+import dev.natsbroker.broker.config.conf.ConfigSources;
 import dev.natsbroker.broker.subject.MappingTable;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -43,6 +45,12 @@ final class OptionsSource {
         return commandLine
                 .load(new ConfigLoader(files, System::getenv, OptionsSource::checkMapping), base)
                 .options();
+    }
+
+    /** What {@link #load} has read. The file of the command line counts as empty even if it has comments. */
+    ConfigSources sourcesOf(LoadedConfig loaded) {
+        String file = commandLine.configFile();
+        return file != null && loaded.empty() ? loaded.sources().andEmpty(Path.of(file)) : loaded.sources();
     }
 
     /** Whether there is a configuration file, which may have changed since it was read. */

@@ -17,19 +17,24 @@ import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.LogOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
+import dev.natsbroker.broker.config.conf.ConfigSources;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.runtime.FileKinds;
 import dev.natsbroker.broker.runtime.NatsLog;
 import dev.natsbroker.broker.text.GoFileError;
 import dev.natsbroker.broker.text.UrlSecrets;
 import dev.natsbroker.broker.transport.NamelessCertificates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -47,6 +52,7 @@ final class ServerProcess {
     private final Console console;
     private final IntConsumer exit;
     private volatile BrokerOptions base = BrokerOptions.defaults();
+    private volatile ConfigSources sources = ConfigSources.NONE;
     /** Null for a server without Spring properties. */
     private volatile @Nullable BaseOptions properties;
 
@@ -69,10 +75,11 @@ final class ServerProcess {
      * Reads the options and opens the log.
      *
      * @param newBase options that apply where neither flags nor file set a value
+     * @param ofBase what those options were read from
      * @return the options to {@link #start} with
      * @throws UnusableOptionsException if the options cannot be read
      */
-    BrokerOptions prepare(BrokerOptions newBase, Function<NatsLog.Settings, ProcessLog> logs) {
+    BrokerOptions prepare(BrokerOptions newBase, ConfigSources ofBase, Function<NatsLog.Settings, ProcessLog> logs) {
         base = newBase;
         // Must come first: without a handler, these signals terminate the process.
         ignored = Signals.handle(
@@ -84,6 +91,7 @@ final class ServerProcess {
                 ProcessSignal.USR1,
                 ProcessSignal.USR2);
         LoadedConfig loaded = source.load(newBase);
+        sources = ofBase.and(source.sourcesOf(loaded));
         loaded.warnings().forEach(warning -> console.err().println(UrlSecrets.hide(warning)));
         BrokerOptions options = loaded.options();
         ProcessLog log = logs.apply(ServerLogSettings.of(options.log()));
@@ -189,6 +197,11 @@ final class ServerProcess {
         }
     }
 
+    /** What the options in force were read from. */
+    ConfigSources sources() {
+        return sources;
+    }
+
     /** The log, which exists as soon as the options are known. */
     ProcessLog log() {
         ProcessLog opened = openedLog;
@@ -274,7 +287,7 @@ final class ServerProcess {
         reloading.lock();
         try {
             if (reread == null) {
-                apply(running, base);
+                apply(running, base, ConfigSources.NONE);
             } else {
                 reloadProperties(running, reread);
             }
@@ -282,15 +295,30 @@ final class ServerProcess {
             log().info("Reloaded server configuration" + (digest == null ? "" : " (" + digest + ")"));
             return null;
         } catch (IllegalArgumentException e) {
-            return notReloaded(String.valueOf(e.getMessage()));
+            return notReloaded(e.getMessage() + (e.getCause() instanceof UnusableOptionsException ? lostFiles() : ""));
         } finally {
             reloading.unlock();
         }
     }
 
+    /** A lost file can make the reading fail before the files are compared, with an error that does not say what to do. */
+    private String lostFiles() {
+        List<Path> lost =
+                sources.supplying().stream().filter(ServerProcess::isLost).toList();
+        return lost.isEmpty() ? "" : "; " + ConfigSources.lossOf(lost);
+    }
+
+    private static boolean isLost(Path file) {
+        try {
+            return !FileKinds.isPipe(file) && Files.readString(file).isBlank();
+        } catch (IOException e) {
+            return Files.notExists(file);
+        }
+    }
+
     private void reloadProperties(NatsBroker running, BaseOptions reread) {
         try {
-            reread.reread(newBase -> apply(running, newBase));
+            reread.reread((newBase, ofBase) -> apply(running, newBase, ofBase));
         } catch (UnusableOptionsException e) {
             // Through the broker, which has a finding until a reload succeeds.
             running.reloadFrom(() -> {
@@ -299,8 +327,10 @@ final class ServerProcess {
         }
     }
 
-    private void apply(NatsBroker running, BrokerOptions newBase) {
-        running.reloadFrom(() -> readForReload(running.options(), newBase));
+    private void apply(NatsBroker running, BrokerOptions newBase, ConfigSources ofBase) {
+        AtomicReference<ConfigSources> read = new AtomicReference<>(ofBase);
+        running.reloadFrom(() -> readForReload(running.options(), newBase, read));
+        sources = Objects.requireNonNull(read.get());
         base = newBase;
         try {
             log().reconfigure(ServerLogSettings.of(running.options().log()));
@@ -320,12 +350,12 @@ final class ServerProcess {
         }
     }
 
-    private BrokerOptions readForReload(BrokerOptions inForce, BrokerOptions newBase) {
+    /** @param read the sources of the base, to which this adds those of the file */
+    private BrokerOptions readForReload(
+            BrokerOptions inForce, BrokerOptions newBase, AtomicReference<ConfigSources> read) {
         try {
             LoadedConfig loaded = source.load(newBase);
-            if (loaded.empty()) {
-                throw new IllegalArgumentException(String.join("\n", loaded.warnings()));
-            }
+            read.updateAndGet(source.sourcesOf(loaded)::and).requireFilesOf(sources);
             checkFiles(loaded.options(), inForce); // the broker checks the rest before it changes anything
             loaded.warnings().forEach(log()::warn);
             loaded.notes().forEach(log()::warn);

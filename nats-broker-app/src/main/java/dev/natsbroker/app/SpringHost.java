@@ -1,7 +1,9 @@
 package dev.natsbroker.app;
 
 import dev.natsbroker.app.web.SpringPages;
+import dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.conf.ConfigSources;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
 import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -39,8 +41,12 @@ final class SpringHost {
     void runWithBroker(String[] arguments) {
         SpringLog.install();
         SpringProperties properties = SpringProperties.read(arguments);
+        NatsBrokerOptionsMapper.Result bound = SpringOptions.of(properties.environment());
         BrokerOptions options = server.prepare(
-                SpringOptions.of(properties.environment()), settings -> new SpringLog(properties, settings));
+                bound.options(),
+                bound.sources().and(properties.filesSince(properties)),
+                settings -> new SpringLog(properties, settings));
+        SpringOptions.requireKnownVariables(bound, server.sources());
         SpringLog log = (SpringLog) server.log();
         ContextSettings settings = new ContextSettings(properties, options.monitor());
         settings.requireMonitoringPort();
@@ -72,7 +78,7 @@ final class SpringHost {
      * @param warnings about variables that look like Spring's, and have no effect
      */
     void runWhenAsked(List<String> warnings) {
-        BrokerOptions options = server.prepare(BrokerOptions.defaults(), ProcessLog::open);
+        BrokerOptions options = server.prepare(BrokerOptions.defaults(), ConfigSources.NONE, ProcessLog::open);
         warnings.forEach(server.log()::warn);
         server.start(options, null);
         if (server.broker().monitoring() != null) {

@@ -1,13 +1,15 @@
 package dev.natsbroker.app;
 
+import dev.natsbroker.autoconfigure.broker.MisplacedProperties;
 import dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper;
-import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.conf.ConfigSources;
 import dev.natsbroker.broker.text.NativeText;
 import java.util.Map;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.PlaceholderResolutionException;
 
 /** Builds broker options from the Spring properties {@code nats.broker.*}. */
 final class SpringOptions {
@@ -18,18 +20,37 @@ final class SpringOptions {
      *
      * @throws UnusableOptionsException if a property is unknown or its value cannot be used
      */
-    static BrokerOptions of(ConfigurableEnvironment environment) {
+    static NatsBrokerOptionsMapper.Result of(ConfigurableEnvironment environment) {
         try {
             refuseGarbled(environment);
-            return NatsBrokerOptionsMapper.bind(environment);
+            MisplacedProperties.check(environment.getPropertySources());
+            return NatsBrokerOptionsMapper.read(environment);
         } catch (BindException e) {
             Throwable cause = e.getCause();
+            if (cause instanceof PlaceholderResolutionException) { // its message has the whole value
+                throw new UnusableOptionsException(
+                        e.getName() + " has a placeholder that refers to itself; correct it");
+            }
             throw new UnusableOptionsException(
                     cause == null ? String.valueOf(e.getMessage()) : e.getMessage() + ": " + cause.getMessage(), e);
         } catch (IllegalArgumentException e) {
             throw new UnusableOptionsException(String.valueOf(e.getMessage()), e);
         } catch (RuntimeException e) { // of an SSL bundle, above all
             throw new UnusableOptionsException("the properties cannot be used: " + Failures.explain(e), e);
+        }
+    }
+
+    /**
+     * Only for a start, because nobody can remove a variable from a running process.
+     *
+     * @param sources of all configuration files, which may refer to variables
+     * @throws UnusableOptionsException if a variable is neither a property nor referred to
+     */
+    static void requireKnownVariables(NatsBrokerOptionsMapper.Result bound, ConfigSources sources) {
+        try {
+            bound.unknown().requireUsed(sources::variables);
+        } catch (IllegalArgumentException e) {
+            throw new UnusableOptionsException(String.valueOf(e.getMessage()), e);
         }
     }
 

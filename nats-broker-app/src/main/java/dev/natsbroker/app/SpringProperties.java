@@ -1,7 +1,6 @@
 package dev.natsbroker.app;
 
-import java.io.File;
-import java.io.IOException;
+import dev.natsbroker.broker.config.conf.ConfigSources;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,23 +9,20 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.bootstrap.DefaultBootstrapContext;
-import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.convert.ApplicationConversionService;
-import org.springframework.boot.env.OriginTrackedMapPropertySource;
-import org.springframework.boot.origin.Origin;
-import org.springframework.boot.origin.TextResourceOrigin;
-import org.springframework.boot.support.EnvironmentPostProcessorApplicationListener;
+import org.springframework.boot.logging.DeferredLogs;
+import org.springframework.boot.support.EnvironmentPostProcessorsFactory;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
-import org.springframework.core.io.Resource;
 
 /** Spring's properties as they were at a start or a reload: arguments, variables, files, profiles and config trees. Immutable. */
 final class SpringProperties {
@@ -38,10 +34,11 @@ final class SpringProperties {
     /** The names of variables and system properties. */
     private final Set<String> ambient = new LinkedHashSet<>();
 
-    private final Set<File> files = new LinkedHashSet<>();
+    private final PropertyFiles files;
 
-    private SpringProperties(ConfigurableEnvironment environment) throws IOException {
+    private SpringProperties(ConfigurableEnvironment environment, PropertyFiles files) {
         this.environment = environment;
+        this.files = files;
         for (PropertySource<?> source : environment.getPropertySources()) {
             if (source instanceof EnumerablePropertySource<?> listed) {
                 add(listed);
@@ -49,7 +46,7 @@ final class SpringProperties {
         }
     }
 
-    private void add(EnumerablePropertySource<?> source) throws IOException {
+    private void add(EnumerablePropertySource<?> source) {
         boolean isAmbient = source.getName().equals(VARIABLES)
                 || source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
         for (String name : source.getPropertyNames()) {
@@ -57,25 +54,15 @@ final class SpringProperties {
             if (isAmbient) {
                 ambient.add(name);
             }
-            if (source instanceof OriginTrackedMapPropertySource loaded) {
-                addFile(loaded.getOrigin(name));
-            }
         }
     }
 
     /** A config tree can have files that are not for this server, and that it may not read. */
-    private static String valueOf(PropertySource<?> source, String name) {
+    static String valueOf(PropertySource<?> source, String name) {
         try {
             return String.valueOf(source.getProperty(name));
         } catch (IllegalStateException unreadable) {
             return "";
-        }
-    }
-
-    private void addFile(@Nullable Origin origin) throws IOException {
-        Resource resource = origin instanceof TextResourceOrigin text ? text.getResource() : null;
-        if (resource != null && resource.isFile() && resource.getFile().isFile()) {
-            files.add(resource.getFile());
         }
     }
 
@@ -90,13 +77,29 @@ final class SpringProperties {
             environment.setConversionService(new ApplicationConversionService());
             environment.getPropertySources().addFirst(new SimpleCommandLinePropertySource(arguments));
             ConfigurationPropertySources.attach(environment);
-            new EnvironmentPostProcessorApplicationListener()
-                    .onApplicationEvent(new ApplicationEnvironmentPreparedEvent(
-                            new DefaultBootstrapContext(), new SpringApplication(), arguments, environment));
+            PropertyFiles files = new PropertyFiles();
+            addSources(environment, files);
+            files.complete(environment);
             replaceVariables(environment);
-            return new SpringProperties(environment);
-        } catch (IOException | RuntimeException e) {
+            RandomValues.keepIn(environment.getPropertySources());
+            return new SpringProperties(environment, files);
+        } catch (RuntimeException e) {
             throw new UnusableOptionsException("the properties cannot be read: " + Failures.explain(e), e);
+        }
+    }
+
+    /** Runs Spring Boot's post-processors. The one that reads files takes a listener only in this way. */
+    private static void addSources(ConfigurableEnvironment environment, PropertyFiles files) {
+        DefaultBootstrapContext bootstrap = new DefaultBootstrapContext();
+        SpringApplication application = new SpringApplication();
+        for (EnvironmentPostProcessor processor : EnvironmentPostProcessorsFactory.fromSpringFactories(
+                        application.getClassLoader())
+                .getEnvironmentPostProcessors(new DeferredLogs(), bootstrap)) {
+            if (processor instanceof ConfigDataEnvironmentPostProcessor) {
+                ConfigDataEnvironmentPostProcessor.applyTo(environment, null, bootstrap, List.of(), files);
+            } else {
+                processor.postProcessEnvironment(environment, application);
+            }
         }
     }
 
@@ -132,17 +135,8 @@ final class SpringProperties {
         return names;
     }
 
-    /**
-     * Spring skips a file that is missing or being written, so a reload would remove its logins.
-     *
-     * @throws UnusableOptionsException if a file that these properties came from is missing or empty now
-     */
-    void requireFiles() {
-        for (File file : files) {
-            if (file.length() == 0) {
-                throw new UnusableOptionsException(
-                        file + " is missing or empty; to remove all its properties, leave a comment in it");
-            }
-        }
+    /** The files of these properties, and those of earlier ones that are missing among them. */
+    ConfigSources filesSince(SpringProperties earlier) {
+        return files.since(earlier.files);
     }
 }

@@ -2,7 +2,8 @@ package dev.natsbroker.app;
 
 import dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper;
 import dev.natsbroker.broker.config.BrokerOptions;
-import java.util.function.Consumer;
+import dev.natsbroker.broker.config.conf.ConfigSources;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
@@ -49,10 +50,10 @@ final class SpringReload implements BaseOptions {
     }
 
     @Override
-    public void reread(Consumer<BrokerOptions> reload) {
+    public void reread(BiConsumer<BrokerOptions, ConfigSources> reload) {
         SpringProperties read = SpringProperties.read(arguments);
-        inForce.requireFiles();
-        reload.accept(SpringOptions.of(read.environment()));
+        NatsBrokerOptionsMapper.Result bound = SpringOptions.of(read.environment());
+        reload.accept(bound.options(), bound.sources().and(read.filesSince(inForce)));
         inForce = read;
         log.applyLevels(read);
         watchBundles(read);

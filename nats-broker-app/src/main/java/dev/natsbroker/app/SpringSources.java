@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * Spring class is loaded.
  */
 final class SpringSources {
-    private static final String[] PREFIXES = {"nats.broker.", "spring.", "management."};
-    private static final String[] VARIABLE_PREFIXES = {"NATS_BROKER_", "SPRING_", "MANAGEMENT_"};
+    private static final String[] PREFIXES = {"nats.", "spring.", "management."};
+    private static final String[] VARIABLE_PREFIXES = {"NATS_BROKER_", "NATS.BROKER.", "SPRING_", "MANAGEMENT_"};
     private static final String[] AMBIGUOUS_PREFIXES = {"logging.", "server.", "LOGGING_", "SERVER_"};
 
     private final Path folder;

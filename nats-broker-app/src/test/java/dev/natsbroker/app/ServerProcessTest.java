@@ -492,8 +492,8 @@ class ServerProcessTest {
             server.signal("HUP");
 
             // then
-            server.awaitLine(
-                    "[ERR] Failed to reload server configuration: nats.conf: config has no values or is empty");
+            assertThat(server.awaitLine("[ERR] Failed to reload server configuration"))
+                    .contains("nats.conf is missing or empty");
             assertThat(ChildServer.infoAt(port)).contains("\"auth_required\":true");
         }
     }
