@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,12 @@ final class NatsOptionsMapper {
     private static final Logger log = LoggerFactory.getLogger(NatsOptionsMapper.class);
 
     private static final String TOKEN = "[!-~&&[^.*>]]+";
+
+    /**
+     * jnats holds CONNECT to the limit of all lines. That is raised only where a login needs it, since it also keeps a subject that is too long
+     * from closing the connection.
+     */
+    private static final int SHORT_SECRET_MAX = 3072;
 
     private final String connection;
     private final NatsConnectionProperties properties;
@@ -58,10 +65,15 @@ final class NatsOptionsMapper {
         mapProperties(options);
         mapReconnect(options);
         mapServers(options);
-        mapAuthentication(options);
+        int secretLength = mapAuthentication(options);
         mapSsl(options);
         customizers.forEach(customizer -> customizer.customize(connection, options));
         Options built = options.build();
+        if (secretLength > SHORT_SECRET_MAX
+                && built.getMaxControlLine() < secretLength + Options.DEFAULT_MAX_CONTROL_LINE) {
+            built = options.maxControlLine(secretLength + Options.DEFAULT_MAX_CONTROL_LINE)
+                    .build();
+        }
         boolean isOwn = options.hasOwnTrust() && !(built.getSslContext() instanceof CurrentSslContext);
         // An own context can be the JVM's default, which the factory would verify unless it is told not to.
         boolean isLeftAlone = isOwn && properties.getSsl().isVerifyHostname();
@@ -223,7 +235,8 @@ final class NatsOptionsMapper {
         }
     }
 
-    private void mapAuthentication(Options.Builder options) {
+    /** Returns the length of the password, token or JWT. */
+    private int mapAuthentication(Options.Builder options) {
         requireOneWay();
         if (details.getUsername() != null) {
             options.userInfo(details.getUsername(), details.getPassword() == null ? "" : details.getPassword());
@@ -232,10 +245,16 @@ final class NatsOptionsMapper {
         if (token != null) {
             options.tokenSupplier(new RenewedToken(connection, token, details::getToken));
         }
-        AuthHandler handler = authHandler();
+        String credentials = details.getCredentials();
+        String jwt = details.getJwt();
+        AuthHandler handler = authHandler(credentials, jwt);
         if (handler != null) {
             options.authHandler(handler);
         }
+        return Stream.of(details.getPassword(), token, credentials, jwt)
+                .filter(Objects::nonNull)
+                .mapToInt(String::length)
+                .sum();
     }
 
     private void requireOneWay() {
@@ -271,15 +290,13 @@ final class NatsOptionsMapper {
         }
     }
 
-    private @Nullable AuthHandler authHandler() {
-        String credentials = details.getCredentials();
+    private @Nullable AuthHandler authHandler(@Nullable String credentials, @Nullable String jwt) {
         if (credentials != null) {
             String token = CredentialsText.jwtIn(credentials).orElseThrow(() -> credentialsWithout("a JWT"));
             String key = CredentialsText.seedIn(credentials).orElseThrow(() -> credentialsWithout("a user's seed"));
             return Nats.staticCredentials(token.toCharArray(), key.toCharArray());
         }
         String seed = details.getNkeySeed();
-        String jwt = details.getJwt();
         if (seed == null) {
             return jwt == null ? null : new BearerAuthHandler(new RenewedToken(connection, jwt, details::getJwt));
         }

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.LimitKeys;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.spring.core.ConnectionSettings;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
@@ -342,6 +343,18 @@ class NatsAutoConfigurationTest {
         void shouldLetATokenIn() {
             try (NatsBroker secured = start(options -> options.token("s3cret"))) {
                 run(secured, "nats.token=s3cret");
+            }
+        }
+
+        @Test
+        void shouldSendATokenOrPasswordThatIsLongerThanOtherLines() {
+            String secret = "x".repeat(6000);
+            try (NatsBroker secured = start(options -> options.token(secret).set(LimitKeys.MAX_CONNECT_LINE, 8000))) {
+                run(secured, "nats.token=" + secret);
+            }
+            try (NatsBroker secured =
+                    start(options -> options.user("alice", secret).set(LimitKeys.MAX_CONNECT_LINE, 8000))) {
+                run(secured, "nats.username=alice", "nats.password=" + secret);
             }
         }
 

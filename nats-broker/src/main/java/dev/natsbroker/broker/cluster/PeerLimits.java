@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.LimitKeys;
 import dev.natsbroker.broker.link.LinkLimits;
 import java.time.Duration;
 import java.util.Objects;
@@ -14,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param pingMax the maximum number of outstanding PINGs
  * @param handshakeNanos the handshake timeout
  * @param maxControlLine the limit for control lines, in bytes
+ * @param maxConnectLine the same for CONNECT
  */
-public record PeerLimits(LinkLimits link, long pingNanos, int pingMax, long handshakeNanos, int maxControlLine) {
+public record PeerLimits(
+        LinkLimits link, long pingNanos, int pingMax, long handshakeNanos, int maxControlLine, int maxConnectLine) {
     private static final long DEFAULT_MAX_PENDING = 64 << 20;
 
     /** The limit for control lines between servers, as a multiple of the limit for clients. */
@@ -30,17 +33,19 @@ public record PeerLimits(LinkLimits link, long pingNanos, int pingMax, long hand
             BrokerOptions options, @Nullable Duration writeDeadline, Duration ping, int pingMax, Duration handshake) {
         Duration deadline =
                 Objects.requireNonNullElse(writeDeadline, options.timing().writeDeadline());
+        int line = options.limits().maxControlLineBytes() * LINE_FACTOR;
         return new PeerLimits(
                 new LinkLimits(options.limits().maxPendingBytes(), deadline.toNanos(), true, true),
                 ping.toNanos(),
                 pingMax,
                 handshake.toNanos(),
-                options.limits().maxControlLineBytes() * LINE_FACTOR);
+                line,
+                Math.max(line, LimitKeys.maxConnectLine(options)));
     }
 
     /** Returns a copy with another handshake timeout. */
     public PeerLimits withHandshakeNanos(long nanos) {
-        return new PeerLimits(link, pingNanos, pingMax, nanos, maxControlLine);
+        return new PeerLimits(link, pingNanos, pingMax, nanos, maxControlLine, maxConnectLine);
     }
 
     /**

@@ -97,6 +97,11 @@ public abstract class PeerSession implements PeerOperations {
     }
 
     @Override
+    public final int maxConnectLine() {
+        return limits().maxConnectLine();
+    }
+
+    @Override
     public int maxPayload() {
         return limits().maxPayload();
     }

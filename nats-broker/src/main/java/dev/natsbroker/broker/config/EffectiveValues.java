@@ -21,6 +21,7 @@ final class EffectiveValues {
     private static @Nullable Object of(Option<?> option, BrokerOptions options) {
         return switch (option.key()) {
             case "system_account" -> options.effectiveSystemAccount();
+            case "max_connect_line" -> LimitKeys.maxConnectLine(options);
             case "console.host" -> options.consoleHost();
             case "websocket.authorization.timeout" -> options.webSocket().authTimeout(options);
             case "mqtt.authorization.timeout" -> options.mqtt().authTimeout(options);

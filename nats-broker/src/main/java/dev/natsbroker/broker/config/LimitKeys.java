@@ -12,6 +12,7 @@ public final class LimitKeys {
     static final OptionBlock TOP = new OptionBlock();
 
     private static final int TOKENS_MAX = 255;
+    private static final int CONNECT_LINE_WITH_TOKENS = 64 << 10;
     private static final OptionType<Integer> INT_SIZE =
             OptionType.of(Integer.class, PropertyForm.SIZE, entry -> between(0, Integer.MAX_VALUE, entry));
 
@@ -24,6 +25,11 @@ public final class LimitKeys {
             .zeroIsDefault()
             .reloads()
             .doc("maximum bytes of a protocol line");
+    public static final Option<Integer> MAX_CONNECT_LINE = TOP.option(INT_SIZE, 0, "max_connect_line")
+            .reloads()
+            .doc(
+                    "maximum bytes of the `CONNECT` line, with its token or JWT",
+                    "`max_control_line`; with an operator or an auth callout at least `64KB`, unless `max_control_line` is below `4KB`");
     public static final Option<Integer> MAX_PAYLOAD = TOP.option(INT_SIZE, 1 << 20, "max_payload")
             .zeroIsDefault()
             .reloads()
@@ -60,6 +66,17 @@ public final class LimitKeys {
             .doc("whether to disable the subscription cache; [without effect](#accepted-without-effect)");
 
     private LimitKeys() {}
+
+    /** The value of {@code max_connect_line} that is in effect. */
+    public static int maxConnectLine(BrokerOptions options) {
+        if (options.get(MAX_CONNECT_LINE) > 0) {
+            return options.get(MAX_CONNECT_LINE);
+        }
+        AuthorizationOptions logins = options.authorization();
+        int line = options.get(MAX_CONTROL_LINE);
+        boolean hasTokens = logins.operator().isEnabled() || logins.callout() != null;
+        return hasTokens && line >= MAX_CONTROL_LINE.defaultValue() ? Math.max(line, CONNECT_LINE_WITH_TOKENS) : line;
+    }
 
     private static int between(int min, int max, ConfigEntry entry) {
         long value = entry.longValue();

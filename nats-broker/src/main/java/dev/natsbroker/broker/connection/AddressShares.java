@@ -15,7 +15,7 @@ final class AddressShares {
     }
 
     /** Counts a connection until {@link #remove}, and returns the share of its address. */
-    HeapBudget.Share add(String address, int bytes) {
+    HeapBudget.Share add(String address, long bytes) {
         return Objects.requireNonNull(byAddress.compute(address, (same, known) -> {
             HeapBudget.Share share = known == null ? budget.newConnectionShare(null) : known;
             share.add(bytes);
@@ -23,7 +23,7 @@ final class AddressShares {
         }));
     }
 
-    void remove(String address, int bytes) {
+    void remove(String address, long bytes) {
         byAddress.computeIfPresent(address, (same, share) -> {
             share.add(-bytes);
             return share.held() == 0 ? null : share;

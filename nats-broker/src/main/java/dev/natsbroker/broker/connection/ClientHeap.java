@@ -35,6 +35,9 @@ public final class ClientHeap {
 
     private int connectionBytes;
 
+    /** The state of a connection that has not logged in counts for its address, or a stranger could split any amount into small shares. */
+    private long loginBytes;
+
     ClientHeap(ClientConnection connection, Accounts accounts, AddressShares addresses) {
         HeapBudget budget = accounts.heap();
         this.retired = accounts.retired();
@@ -56,12 +59,16 @@ public final class ClientHeap {
                 + (connection.type() == ConnectionType.STANDARD ? 0 : LAYER_BYTES);
         HeapBudget.Share ofAddress = addresses.add(address, connectionBytes);
         if (!ofAddress.admits(0)) {
-            connection.fail(
-                    ProtocolError.MAX_CONNECTIONS,
-                    CloseReason.MAX_CONNECTIONS_EXCEEDED,
-                    RefusalCause.HEAP_LIMIT.of(
-                            "connection refused: " + ofAddress.shortage("the connections of its address")));
+            refuse(ofAddress);
         }
+    }
+
+    private void refuse(HeapBudget.Share ofAddress) {
+        connection.fail(
+                ProtocolError.MAX_CONNECTIONS,
+                CloseReason.MAX_CONNECTIONS_EXCEEDED,
+                RefusalCause.HEAP_LIMIT.of(
+                        "connection refused: " + ofAddress.shortage("the connections of its address")));
     }
 
     /** Any thread. */
@@ -90,15 +97,35 @@ public final class ClientHeap {
 
     /** Counts what the protocol keeps between reads, such as the beginning of a message. Only closing the connection can refuse that. */
     public void holdState(long bytes) {
-        long more = bytes / STATE_STEP * STATE_STEP - state.held();
-        if (more == 0 || connection.isClosing()) {
+        long counted = bytes / STATE_STEP * STATE_STEP;
+        if ((counted == state.held() && loginBytes == 0) || connection.isClosing()) {
             return;
         }
+        long ofLogin = connection.isLoggedIn() ? 0 : counted;
+        if (ofLogin != loginBytes && !holdForLogin(ofLogin)) {
+            return;
+        }
+        long more = counted - ofLogin - state.held();
         if (more > 0 && !state.admits(more)) {
             closeConnection();
         } else {
             state.add(more);
         }
+    }
+
+    /** Returns whether the connection stays open. */
+    private boolean holdForLogin(long bytes) {
+        if (address == null) {
+            return true;
+        }
+        long more = bytes - loginBytes;
+        loginBytes = bytes;
+        HeapBudget.Share ofAddress = addresses.add(address, more);
+        if (more > 0 && !ofAddress.admits(0)) {
+            refuse(ofAddress);
+            connection.flush();
+        }
+        return !connection.isClosing();
     }
 
     /** The refusal that begins with {@code what}. */
@@ -123,7 +150,7 @@ public final class ClientHeap {
     void closed() {
         state.set(0);
         if (address != null) {
-            addresses.remove(address, connectionBytes);
+            addresses.remove(address, connectionBytes + loginBytes);
             address = null;
         }
     }

@@ -166,6 +166,11 @@ final class ClientSession implements ClientProtocol, ClientOperations, Inbound.R
     }
 
     @Override
+    public int maxConnectLine() {
+        return settings.maxConnectLine();
+    }
+
+    @Override
     public int maxPayload() {
         return maxPayload;
     }

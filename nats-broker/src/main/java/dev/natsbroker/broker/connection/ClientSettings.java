@@ -14,6 +14,7 @@ import dev.natsbroker.broker.subject.Subjects;
 public record ClientSettings(
         int maxConnections,
         int maxControlLine,
+        int maxConnectLine,
         int maxPayload,
         boolean hasRoutesOrGateways,
         LinkLimits link,

@@ -8,6 +8,11 @@ public interface ConnectionOperations {
     /** The limit for the arguments of one operation, in bytes. */
     int maxControlLine();
 
+    /** The same for CONNECT, which may have a long token. */
+    default int maxConnectLine() {
+        return maxControlLine();
+    }
+
     /** Whether decoding continues with the next operation; false once the connection is closing or waits for a decision. */
     boolean isDecoding();
 

@@ -125,7 +125,7 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
         }
         int end = ControlLine.indexOfLineEnd(bytes, start, to);
         int argumentsEnd = ControlLine.withoutReturn(bytes, start, end < 0 ? to : end);
-        if (argumentsEnd - start > connection.maxControlLine()) {
+        if (argumentsEnd - start > (verb == Verb.CONNECT ? connection.maxConnectLine() : connection.maxControlLine())) {
             return violation(connection, ProtocolError.MAX_CONTROL_LINE);
         }
         if (end < 0) {

@@ -91,7 +91,7 @@ public enum RefusalCause {
                     + " server a larger heap (-Xmx). Raising the limit that the error names does not help."),
     MESSAGE_TOO_LARGE(
             "has refused {message} that exceeded a size limit",
-            "Send smaller messages, use an object store, or raise max_payload or max_control_line."),
+            "Send smaller messages, use an object store, or raise max_payload, max_control_line or max_connect_line."),
     TOO_LARGE_FOR_LINK(
             "has not forwarded {message} that exceeded another server's size limit",
             "Give all connected servers the same max_payload and max_control_line, or send smaller messages."),

@@ -174,7 +174,7 @@ public final class WebSocketListener implements AutoCloseable {
     }
 
     private long connectLineMax() {
-        return 2L * clients.settings().maxControlLine();
+        return (long) clients.settings().maxConnectLine() + clients.settings().maxControlLine();
     }
 
     private void guardUntil(BooleanSupplier isLoggedIn, Channel channel, long connectMax) {
@@ -210,8 +210,7 @@ public final class WebSocketListener implements AutoCloseable {
 
     /** The maximum decompressed size of a client message, in bytes. */
     int inflatedMax() {
-        long max =
-                (long) clients.settings().maxPayload() + 2L * clients.settings().maxControlLine();
+        long max = clients.settings().maxPayload() + connectLineMax();
         return (int) Math.min(Integer.MAX_VALUE, max);
     }
 

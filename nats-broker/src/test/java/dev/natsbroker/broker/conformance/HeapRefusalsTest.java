@@ -17,6 +17,7 @@ import dev.natsbroker.broker.runtime.HeapAllowance;
 import dev.natsbroker.broker.runtime.HeapBudget;
 import dev.natsbroker.broker.runtime.HeapPlan;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -145,6 +146,28 @@ class HeapRefusalsTest extends RefusalFixture {
         wire.state("S");
 
         assertThat(before - other.room()).isGreaterThan(800_000);
+    }
+
+    @Test
+    void shouldCountTheUnfinishedLoginsOfAnAddressTogether() {
+        start("", "max_connect_line: 65536", "authorization { token: secret, timeout: 20 }");
+        RawClient bystander = client("\"auth_token\":\"secret\"");
+        leave(1 << 20);
+        List<RawClient> strangers = new ArrayList<>();
+
+        for (long before = budget().total(); refusals().total(HEAP_LIMIT) == 0; before = budget().total()) {
+            long counted = before + 30_000;
+            strangers.add(RawClient.open(server.broker().port()).send("CONNECT " + " {".repeat(10_000)));
+            Await.until(
+                    "it is counted",
+                    () -> budget().total() > counted || refusals().total(HEAP_LIMIT) > 0);
+        }
+
+        assertThat(strangers).hasSizeBetween(2, 8);
+        assertThat(strangers.getLast().readUntilClosed()).contains("maximum connections exceeded");
+        bystander.send("SUB a 1\r\n").expectSilenceUntilPong();
+        strangers.forEach(RawClient::close);
+        Await.until("it is given back", () -> budget().max() - budget().total() > (1 << 20) - 2000);
     }
 
     @Test

@@ -162,8 +162,8 @@ class OperatorModeTest {
     }
 
     @Test
-    void shouldTurnAwayATokenThatIsLongerThanAControlLine() {
-        expectRejectionOfThisUserAlone("'tags':['" + "x".repeat(24 * 1024) + "']", "maximum control line exceeded");
+    void shouldTurnAwayATokenThatIsLongerThanTheConnectLine() {
+        expectRejectionOfThisUserAlone("'tags':['" + "x".repeat(48 * 1024) + "']", "maximum control line exceeded");
     }
 
     private void expectRejectionOfThisUserAlone(String claims, String error) {

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.IdentityOptions;
+import dev.natsbroker.broker.config.LimitKeys;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.config.MonitorOptions;
 import dev.natsbroker.broker.config.TimingOptions;
@@ -109,6 +110,7 @@ final class Varz {
                 .with("https_port", monitor.httpsPort())
                 .with("auth_timeout", PortsVarz.seconds(options.authTimeout()))
                 .with("max_control_line", limits.maxControlLineBytes())
+                .with("max_connect_line", LimitKeys.maxConnectLine(options))
                 .with("max_payload", limits.maxPayloadBytes())
                 .with("max_pending", limits.maxPendingBytes());
     }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.server.clients;
 
 import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.LimitKeys;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.config.TimingOptions;
 import dev.natsbroker.broker.config.TlsOptions;
@@ -25,6 +26,7 @@ public final class Settings {
         return new ClientSettings(
                 limits.maxConnections(),
                 limits.maxControlLineBytes(),
+                LimitKeys.maxConnectLine(options),
                 limits.maxPayloadBytes(),
                 options.cluster().enabled() || options.gateway().enabled(),
                 new LinkLimits(
