@@ -79,8 +79,8 @@ record Activations(TrustedAccount exporter, JsonNode export) {
 
     private boolean isActivation(Token token, SignedAccount importer) {
         String account = token.nats().path("issuer_account").asString("");
-        boolean isFromExporter = token.issuer().equals(exporter.key())
-                || account.equals(exporter.key()) && exporter.signingKeys().containsKey(token.issuer());
+        boolean isFromExporter = (token.issuer().equals(exporter.key()) || account.equals(exporter.key()))
+                && exporter.signsActivationsWith(token.issuer());
         return isFromExporter
                 && token.subject().equals(importer.key())
                 && !isRevoked(token)

@@ -102,6 +102,7 @@ final class ClaimShapes {
     private static final Fields ACCOUNT = ACCOUNT_V1
             .with(ACCOUNT_LIMITS.with(JETSTREAM_LIMITS).with(new MapOf(JETSTREAM_LIMITS), "tiered_limits"), "limits")
             .with(new Accumulated(SIGNING_KEY), "signing_keys")
+            .with(BOOLEAN, "strict_signing_key_usage")
             .with(PERMISSIONS, "default_permissions")
             .with(new MapOf(new ListOf(DESTINATION)), "mappings")
             .with(Fields.NONE.with(STRINGS, "auth_users", "allowed_accounts").with(STRING, "xkey"), "authorization")

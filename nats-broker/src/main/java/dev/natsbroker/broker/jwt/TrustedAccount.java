@@ -27,7 +27,7 @@ record TrustedAccount(
         Callouts.@Nullable Service service) {
     private static final String ANY_ACCOUNT = "*";
 
-    static TrustedAccount of(Token token, String text, boolean isStrict) {
+    static TrustedAccount of(Token token, String text, boolean isOperatorStrict) {
         Map<String, JsonNode> keys = new HashMap<>();
         for (JsonNode key : token.nats().path("signing_keys")) {
             if (key.isObject()) {
@@ -43,7 +43,8 @@ record TrustedAccount(
                 text,
                 keys,
                 TokenPermissions.read(token.nats().path("default_permissions")),
-                isStrict,
+                isOperatorStrict
+                        || token.nats().path("strict_signing_key_usage").asBoolean(false),
                 authorization.path("auth_users").isEmpty()
                         ? null
                         : new Callouts.Service(token.subject(), token.subject(), xkey.isEmpty() ? null : xkey));
@@ -60,7 +61,12 @@ record TrustedAccount(
 
     /** Whether the account signs users with this key. */
     boolean signsUsersWith(String publicKey) {
-        return isStrict ? signingKeys.containsKey(publicKey) : owns(publicKey);
+        return publicKey.equals(key()) ? !isStrict : signingKeys.containsKey(publicKey);
+    }
+
+    /** Whether it signs activations with this key. A scoped key may be in other hands, and grants nothing beyond its scope. */
+    boolean signsActivationsWith(String publicKey) {
+        return signsUsersWith(publicKey) && scopeOf(publicKey).isMissingNode();
     }
 
     /** The template for the users of a signing key; a missing node if it has none. */
