@@ -30,19 +30,26 @@ public final class ClusterServer implements AutoCloseable {
     private final Path log;
 
     /** Starts {@code command} with the store that a server of this name has left in the folder, and with routes to the others. */
-    ClusterServer(List<String> command, Path folder, String name, List<ClusterServer> others) throws Exception {
+    ClusterServer(List<String> command, Path folder, String name, List<ClusterServer> others, String... more)
+            throws Exception {
         List<String> routes = new ArrayList<>();
         for (ClusterServer other : others) {
             routes.add("\"nats://127.0.0.1:" + other.port("Listening for route connections") + '"');
         }
-        Path file = Files.writeString(folder.resolve(name + ".conf"), """
+        Path file = Files.writeString(
+                folder.resolve(name + ".conf"),
+                """
                 server_name: %s
                 listen: "127.0.0.1:-1"
                 http: "127.0.0.1:-1"
                 jetstream { store_dir: '%s' %s }
                 cluster { name: C1, listen: "127.0.0.1:-1", routes: %s }
                 """.formatted(
-                name, folder.resolve(name), name.equals(ENCRYPTED) ? ", key: 'the key of one server'" : "", routes));
+                                        name,
+                                        folder.resolve(name),
+                                        name.equals(ENCRYPTED) ? ", key: 'the key of one server'" : "",
+                                        routes)
+                        + String.join("\n", more));
         log = Files.createTempFile(folder, name + '-', ".log");
         ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
         builder.command().addAll(List.of("-c", file.toString()));

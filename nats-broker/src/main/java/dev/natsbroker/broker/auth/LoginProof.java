@@ -36,8 +36,9 @@ public sealed interface LoginProof {
      * An auth callout responded with this user JWT.
      *
      * @param presented the user JWT that the peer presented; null outside of operator mode
+     * @param logins the digest of the configured logins under which the callout was asked; empty in operator mode
      */
-    record Callout(String jwt, @Nullable String presented) implements LoginProof {
+    record Callout(String jwt, @Nullable String presented, String logins) implements LoginProof {
         @Override
         public String toString() {
             return "Callout";

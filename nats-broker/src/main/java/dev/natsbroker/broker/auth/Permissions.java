@@ -30,6 +30,7 @@ public final class Permissions {
     private final @Nullable SubjectFilters subscribeAllow;
     private final SubjectFilters subscribeDeny;
     private final @Nullable ResponseOptions responses;
+    private final boolean deniesOrdinarySubjects;
     private final boolean maySubscribeToAll;
     private final @Nullable SubjectAliases aliases;
 
@@ -51,7 +52,8 @@ public final class Permissions {
         List<String> allowed = subscribe.allow();
         this.subscribeAllow = allowed == null ? null : SubjectFilters.ofSubjectsAndQueues(allowed);
         this.subscribeDeny = SubjectFilters.ofSubjectsAndQueues(ImpliedDenials.addedTo(subscribe.deny()));
-        this.maySubscribeToAll = subscribeDeny.isEmpty() && (allowed == null || allowed.contains(">"));
+        this.deniesOrdinarySubjects = !CalloutSubjects.ALL.containsAll(subscribe.deny());
+        this.maySubscribeToAll = !deniesOrdinarySubjects && (allowed == null || allowed.contains(">"));
         this.aliases = null;
         this.strictDeny = subscribeDeny;
     }
@@ -63,6 +65,7 @@ public final class Permissions {
         this.subscribeAllow = compiled.subscribeAllow;
         this.subscribeDeny = compiled.subscribeDeny;
         this.responses = compiled.responses;
+        this.deniesOrdinarySubjects = compiled.deniesOrdinarySubjects;
         this.maySubscribeToAll = compiled.maySubscribeToAll;
         this.aliases = aliases;
         this.strictDeny = strictDeny;
@@ -232,7 +235,7 @@ public final class Permissions {
                 && !subscribeDeny.collides(filter, null);
     }
 
-    /** Whether the user may subscribe to every subject. */
+    /** Whether the user may subscribe to every subject, apart from the {@link CalloutSubjects}. */
     public boolean maySubscribeToAll() {
         return maySubscribeToAll;
     }
@@ -259,6 +262,11 @@ public final class Permissions {
     /** Whether any message may have to be filtered at delivery. */
     public boolean hasSubscribeDeny() {
         return !subscribeDeny.isEmpty();
+    }
+
+    /** Whether the subscribe deny list has more than the {@link CalloutSubjects}, which even otherwise unrestricted users have there. */
+    public boolean deniesOrdinarySubjects() {
+        return deniesOrdinarySubjects;
     }
 
     /** Whether messages of this subscription may have to be filtered at delivery. */

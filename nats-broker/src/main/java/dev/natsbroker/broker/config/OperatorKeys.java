@@ -43,7 +43,8 @@ public final class OperatorKeys {
                     "roots",
                     "root_operator",
                     "root_operators")
-            .fixed("TrustedOperators")
+            .reloads("trusted operators")
+            .reloadText("[to renew an operator](../security.md#renewing-the-operator)")
             .doc("operator JWTs, or the paths of their files; see [operator mode](../security.md#operator-mode)");
     public static final Option<List<String>> TRUSTED_KEYS = TOP.option(
                     OptionType.parsed(List.class, OperatorKeys::trustedKeys),

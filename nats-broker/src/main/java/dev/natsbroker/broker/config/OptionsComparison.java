@@ -23,7 +23,7 @@ final class OptionsComparison {
             logtime_utc max_connections max_subscriptions max_sub_tokens authorization.users accounts mappings operator
             authorization.auth_callout trusted_keys resolver resolver_tls resolver_pinned_accounts resolver_preload default_sentinel
             no_auth_user system_account no_system_account authorization.user authorization.password proxy_protocol proxies authorization.token
-            ping_interval ping_max http_host http_port http_base_path https_port authorization.timeout max_control_line max_payload max_pending
+            ping_interval ping_max http_host http_port http_base_path https_port authorization.timeout max_control_line max_connect_line max_payload max_pending
             no_fast_producer_stall pid_file ports_file_dir log_file log_size_limit log_max_num syslog remote_syslog tls allow_non_tls
             jetstream.enabled jetstream.extension_hint default_js_domain jetstream websocket mqtt.tls mqtt console cluster gateway leafnodes
             write_deadline write_timeout max_closed_clients lame_duck_duration lame_duck_grace_period max_traced_msg_len""".split("\\s"));
@@ -78,6 +78,7 @@ final class OptionsComparison {
                 changes.log("authorization users", users(running, false), users(wanted, false));
             }
             case "accounts" -> changes.log("accounts", accounts(running), accounts(wanted));
+            case "operator" -> operators(running.get(OperatorKeys.OPERATORS), wanted.get(OperatorKeys.OPERATORS));
             case "proxies" -> {
                 trustedProxies(running, wanted, "removed");
                 trustedProxies(wanted, running, "added");
@@ -118,6 +119,15 @@ final class OptionsComparison {
     private static Map<String, AccountOptions> accounts(BrokerOptions options) {
         return options.accounts().values().stream()
                 .collect(Collectors.toMap(AccountOptions::name, account -> account.withUsers(List.of())));
+    }
+
+    /** Whether a changed JWT is a renewal is decided where it is read. */
+    private void operators(List<String> before, List<String> after) {
+        if (before.size() == after.size()) {
+            changes.log("trusted operators");
+        } else {
+            changes.reject("TrustedOperators: operator count changed, so restart the server");
+        }
     }
 
     /** Reports the keys that only {@code one} has. */

@@ -482,10 +482,10 @@ public final class Login implements Authentication.Peer {
                 && permits.use(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
     }
 
-    /** Whether its permissions look at the subject or the reply subject of each delivery. Called on publishers' threads. */
+    /** Whether its permissions look at the subject or the reply subject of each delivery from a stream. Called on publishers' threads. */
     boolean checksEachDelivery() {
         Permissions granted = permissions;
-        return granted != null && (granted.hasSubscribeDeny() || granted.responses() != null);
+        return granted != null && (granted.deniesOrdinarySubjects() || granted.responses() != null);
     }
 
     /** Whether {@code message} may be delivered. Called on publishers' threads. */

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.ResolverLimits;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -13,6 +14,8 @@ import java.util.concurrent.locks.ReentrantLock;
 final class AccountCache {
     private static final long DEFAULT_LIMIT = 1000;
 
+    private static final int DELETIONS_MAX = 10_000;
+
     private final long limit;
     private final long ttlNanos;
     private final BrokerClock clock;
@@ -20,6 +23,9 @@ final class AccountCache {
 
     /** When each account was added, in order of last use. */
     private final Map<String, Long> addedNanos = new LinkedHashMap<>();
+
+    /** When the latest deletions were signed, in seconds since 1970: a server that has missed one still offers the account. */
+    private final SequencedMap<String, Long> deletedSeconds = new LinkedHashMap<>();
 
     AccountCache(ResolverLimits limits, BrokerClock clock) {
         this.limit = limits.accounts() == 0 ? DEFAULT_LIMIT : limits.accounts();
@@ -58,6 +64,28 @@ final class AccountCache {
         try {
             Long added = addedNanos.get(account);
             return added != null && isFresh(added);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void delete(String account, long seconds) {
+        lock.lock();
+        try {
+            deletedSeconds.putLast(account, Math.max(seconds, deletedAt(account)));
+            if (deletedSeconds.size() > DELETIONS_MAX) {
+                deletedSeconds.pollFirstEntry();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** {@link JwtOrder#NEVER} if no deletion is known. */
+    long deletedAt(String account) {
+        lock.lock();
+        try {
+            return deletedSeconds.getOrDefault(account, JwtOrder.NEVER);
         } finally {
             lock.unlock();
         }

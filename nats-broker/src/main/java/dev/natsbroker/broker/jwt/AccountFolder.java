@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,10 +19,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores account JWTs, one file {@code <public key>.jwt} each, as nats-server does, so that either server can use the other's directory. Used
  * by one thread at a time.
+ *
+ * <p>A deleted account has the tombstone {@code <public key>.jwt.deleted}. That holds either its last JWT, which is all that 0.10.0 and nats-server
+ * before 2.15.4 can read, or the signed request for its deletion. If there is a last JWT, the request is in {@code <public key>.jwt.deletion}.
  */
 final class AccountFolder {
     private static final String SUFFIX = ".jwt";
     private static final String DELETED = ".deleted";
+    private static final String REQUEST = ".deletion";
     private static final String UNFINISHED = ".new";
 
     private final Disk disk;
@@ -46,10 +51,19 @@ final class AccountFolder {
 
     /** The public keys of all accounts. */
     Set<String> accounts() throws IOException {
+        return accountsWith(SUFFIX);
+    }
+
+    /** The public keys of the accounts that have a tombstone, some of which may have been signed again. */
+    Set<String> deletedAccounts() throws IOException {
+        return accountsWith(SUFFIX + DELETED);
+    }
+
+    private Set<String> accountsWith(String suffix) throws IOException {
         Set<String> accounts = new HashSet<>();
         for (Path name : disk.list(options.directory())) {
             String file = String.valueOf(name.getFileName());
-            String account = file.endsWith(SUFFIX) ? file.substring(0, file.length() - SUFFIX.length()) : "";
+            String account = file.endsWith(suffix) ? file.substring(0, file.length() - suffix.length()) : "";
             if (NKey.isPublicKey(NKey.Type.ACCOUNT, account)) {
                 accounts.add(account);
             }
@@ -77,10 +91,13 @@ final class AccountFolder {
             return;
         }
         isInDoubt = true;
-        disk.createDirectories(options.directory());
-        SmallFiles.replaceDurably(
-                disk, path(account), UNFINISHED, ByteBuffer.wrap(token.getBytes(StandardCharsets.UTF_8)));
+        write(path(account), token);
         isInDoubt = false;
+    }
+
+    private void write(Path path, String text) throws IOException {
+        disk.createDirectories(options.directory());
+        SmallFiles.replaceDurably(disk, path, UNFINISHED, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Deletes an account, if it is there. */
@@ -93,16 +110,50 @@ final class AccountFolder {
         if (options.hardDelete()) {
             disk.delete(path);
         } else {
-            disk.move(path, path.resolveSibling(path.getFileName() + DELETED));
+            disk.move(path, path(account, DELETED));
         }
         disk.syncDirectory(options.directory());
     }
 
-    /** The JWT that an account had when it was deleted, or null if none is stored. */
-    @Nullable
-    String deleted(String account) throws IOException {
-        Path path = options.directory().resolve(account + SUFFIX + DELETED);
-        return disk.exists(path) ? read(path) : null;
+    /** Takes back the first JWT of an account. It was never in effect, so it leaves no tombstone. */
+    void discard(String account) throws IOException {
+        if (disk.exists(path(account))) {
+            disk.delete(path(account));
+            disk.syncDirectory(options.directory());
+        }
+    }
+
+    /** Keeps the request that has deleted an account, unless a later one is there, or deletions are to leave nothing. */
+    void keepDeletion(String account, Deletion deletion) throws IOException {
+        if (options.hardDelete()
+                || !NKey.isPublicKey(NKey.Type.ACCOUNT, account)
+                || JwtOrder.issuedAt(deletionOf(account), Token.Kind.GENERIC) >= deletion.issuedAt()) {
+            return;
+        }
+        boolean hasJwt = JwtOrder.issuedAt(tombstone(account, DELETED), Token.Kind.ACCOUNT) != JwtOrder.NEVER;
+        write(path(account, hasJwt ? REQUEST : DELETED), deletion.text());
+    }
+
+    /** The latest request that has deleted an account; empty if none is kept. */
+    String deletionOf(String account) throws IOException {
+        String latest = "";
+        for (String text : List.of(tombstone(account, DELETED), tombstone(account, REQUEST))) {
+            if (JwtOrder.issuedAt(text, Token.Kind.GENERIC) > JwtOrder.issuedAt(latest, Token.Kind.GENERIC)) {
+                latest = text;
+            }
+        }
+        return latest;
+    }
+
+    /** Up to when the JWTs of an account are deleted, in seconds since 1970; {@link JwtOrder#NEVER} without a tombstone. */
+    long deletedAt(String account) throws IOException {
+        return Math.max(
+                JwtOrder.issuedAt(deletionOf(account), Token.Kind.GENERIC),
+                JwtOrder.issuedAt(tombstone(account, DELETED), Token.Kind.ACCOUNT));
+    }
+
+    private String tombstone(String account, String suffix) throws IOException {
+        return disk.exists(path(account, suffix)) ? read(path(account, suffix)) : "";
     }
 
     /** Why accounts may not be deleted, or null if they may. */
@@ -112,6 +163,10 @@ final class AccountFolder {
     }
 
     private Path path(String account) {
-        return options.directory().resolve(account + SUFFIX);
+        return path(account, "");
+    }
+
+    private Path path(String account, String suffix) {
+        return options.directory().resolve(account + SUFFIX + suffix);
     }
 }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jwt;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,11 @@ public interface AccountRegistry {
     /** The JWT of one account; empty if there is none. */
     default String tokenOf(String account) {
         return all().getOrDefault(account, "");
+    }
+
+    /** The signed requests by which accounts are deleted, by the public keys of these. */
+    default SortedMap<String, String> deletions() {
+        return Collections.emptySortedMap();
     }
 
     /** A digest that is equal on servers with the same JWTs: the XOR of the SHA-256 of each. */
@@ -41,16 +47,17 @@ public interface AccountRegistry {
      * Adds or updates an account JWT that has passed {@link ClaimsCheck}. Its signature and issuer are verified again when it is applied.
      *
      * @param account the expected account; null for any
-     * @throws IllegalArgumentException if it is not such a JWT
+     * @throws IllegalArgumentException if it is not such a JWT, or a later one or a deletion overrides it
      */
     Update update(@Nullable String account, String text);
 
     /**
-     * Deletes those of the accounts that exist.
+     * Deletes the accounts, except those whose JWTs were signed after the request.
      *
+     * @return how many it has kept for that reason
      * @throws IllegalArgumentException if that is not allowed, or the server cannot work without them
      */
-    void delete(List<String> accounts);
+    int delete(Deletion deletion);
 
     /**
      * The result of an update.

@@ -143,15 +143,10 @@ public final class AccountResolver {
         }
     }
 
-    /** A server that lags behind must not undo a revocation. */
     private void takeIfNewer(String account, String text, Renewal ready) {
         Token offered = usable(account, text, ready.inForce().get().mode());
         String before = found.get(account);
-        if (offered == null
-                || before == null
-                || offered.issuedAt()
-                        <= Token.readAgain(before, Token.Kind.ACCOUNT).issuedAt()
-                || !found.replace(account, before, text)) {
+        if (offered == null || before == null || !found.replace(account, before, text)) {
             return;
         }
         try {
@@ -239,11 +234,14 @@ public final class AccountResolver {
     }
 
     /** Applies a newer JWT of a known account; returns whether the account is known. */
-    boolean update(String account, String token) {
+    boolean update(Token pushed, String token) {
+        String account = pushed.subject();
         Renewal ready = renewal;
         if (ready == null || !found.containsKey(account) && !isInForce(account, ready)) {
             return false;
         }
+        OperatorMode mode = ready.inForce().get().mode();
+        new JwtOrder(mode.operators()).requireNotOlder(pushed, mode.tokenOf(account));
         String before = found.put(account, token);
         try {
             ready.renew().accept(Set.of(account));
@@ -259,13 +257,22 @@ public final class AccountResolver {
         return ready.inForce().get().mode().accounts().containsKey(account);
     }
 
-    /** Evicts accounts: their users are disconnected, and the next login looks them up again. */
-    void forget(List<String> accounts) {
+    /** Removes accounts until they are signed again, and disconnects their users; returns how many have been signed again already. */
+    int forget(Deletion deletion) {
         Renewal ready = renewal;
-        if (ready != null) {
-            accounts.forEach(found::remove);
-            ready.renew().accept(accounts);
+        if (ready == null || cache == null) {
+            return 0;
         }
+        OperatorMode mode = ready.inForce().get().mode();
+        List<String> ended = deletion.accounts().stream()
+                .filter(account -> !new JwtOrder(mode.operators()).isAfter(mode.tokenOf(account), deletion.issuedAt()))
+                .toList();
+        for (String account : ended) {
+            cache.delete(account, deletion.issuedAt());
+            found.remove(account);
+        }
+        ready.renew().accept(ended);
+        return deletion.accounts().size() - ended.size();
     }
 
     private TokenAuthenticator putInForce(Map<String, String> tokens, Renewal ready, TokenAuthenticator asking) {
@@ -273,7 +280,7 @@ public final class AccountResolver {
         StoredAccounts kept = folder;
         try {
             if (kept != null) {
-                kept.merge(tokens.values(), asking.mode().trusted());
+                kept.merge(tokens.values());
             }
             ready.renew().accept(accounts);
             return ready.inForce().get();
@@ -321,8 +328,8 @@ public final class AccountResolver {
         }
         try {
             Token token = Token.read(text, Token.Kind.ACCOUNT);
-            if (token.subject().equals(account) && mode.trusted().contains(token.issuer())) {
-                return token;
+            if (token.subject().equals(account) && mode.operators().trusts(token.issuer())) {
+                return isOutdated(token, text, mode) ? null : token;
             }
             log.refused(
                     Level.WARN,
@@ -335,6 +342,13 @@ public final class AccountResolver {
                             + " cannot be used: " + e.getMessage()));
         }
         return null;
+    }
+
+    /** A server that lags behind must not undo a revocation or a deletion. A directory checks that itself, and a web server is the only source. */
+    private boolean isOutdated(Token offered, String text, OperatorMode mode) {
+        return cache != null
+                && (offered.issuedAt() <= cache.deletedAt(offered.subject())
+                        || !new JwtOrder(mode.operators()).replaces(offered, text, mode.tokenOf(offered.subject())));
     }
 
     /** Looks up all previously resolved accounts again, one at a time: changes take effect, and users of deleted accounts are disconnected. */

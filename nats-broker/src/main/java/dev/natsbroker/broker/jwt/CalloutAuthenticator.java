@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.Authenticator;
+import dev.natsbroker.broker.auth.CalloutSubjects;
 import dev.natsbroker.broker.auth.ClaimedUser;
 import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
 import dev.natsbroker.broker.auth.Credentials;
@@ -30,15 +31,21 @@ public final class CalloutAuthenticator implements Authenticator {
     private final ConfiguredAuthenticator configured;
     private final BrokerOptions options;
     private final CalloutOptions callout;
+    private final CalloutLogins logins;
     private final CalloutServer server;
     private final Callouts callouts;
 
     /** @param configured knows the users of the port */
     public CalloutAuthenticator(
-            ConfiguredAuthenticator configured, BrokerOptions options, CalloutOptions callout, CalloutServer server) {
+            ConfiguredAuthenticator configured,
+            BrokerOptions options,
+            CalloutOptions callout,
+            CalloutLogins logins,
+            CalloutServer server) {
         this.configured = configured;
         this.options = options;
         this.callout = callout;
+        this.logins = logins;
         this.server = server;
         this.callouts = new Callouts(server, options);
     }
@@ -70,15 +77,18 @@ public final class CalloutAuthenticator implements Authenticator {
         }
         return claim.check(server.checks(), attempt)
                 .thenCompose(result -> isOfService(claim) || result instanceof AuthResult.Accepted
-                        ? CompletableFuture.completedFuture(limited(result))
+                        ? CompletableFuture.completedFuture(limited(result, isOfService(claim)))
                         : ask(claim, attempt));
     }
 
-    /** {@inheritDoc} Peers that the auth callout has admitted are submitted to it again; they stay connected until it responds. */
+    /** {@inheritDoc} Peers that the auth callout has admitted stay. If the logins have changed, they stay until it has been asked again. */
     @Override
     public CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known) {
         ClaimedUser claim = configured.claim(credentials);
-        if (known.proof() instanceof LoginProof.Callout && isKnown(known.accountName())) {
+        if (known.proof() instanceof LoginProof.Callout proof && isKnown(known.accountName())) {
+            if (proof.logins().equals(logins.digest())) {
+                return CompletableFuture.completedFuture(new AuthResult.Accepted(known));
+            }
             return server.afterReload()
                     .add(
                             known.proof(),
@@ -86,7 +96,7 @@ public final class CalloutAuthenticator implements Authenticator {
         }
         return CompletableFuture.completedFuture(
                 isOfService(claim) || !isDelegated(claim)
-                        ? limited(claim.checkAgainst(known.proof()))
+                        ? limited(claim.checkAgainst(known.proof()), isOfService(claim))
                         : new AuthResult.Rejected("authentication error - the auth callout has not admitted it"));
     }
 
@@ -120,8 +130,10 @@ public final class CalloutAuthenticator implements Authenticator {
                 PasswordJwt.apply(claim.credentials()),
                 null,
                 slow,
-                answer -> CompletableFuture.completedFuture(limited(new AuthResult.Accepted(
-                        identity(answer, claim.credentials()).requiringProxy(proxyRequired)))));
+                answer -> CompletableFuture.completedFuture(limited(
+                        new AuthResult.Accepted(
+                                identity(answer, claim.credentials()).requiringProxy(proxyRequired)),
+                        false)));
     }
 
     private UserIdentity identity(Callouts.Answer answer, Credentials credentials) {
@@ -153,16 +165,16 @@ public final class CalloutAuthenticator implements Authenticator {
                         permissions == null ? null : Permissions.of(permissions),
                         TokenLimits.ofGranted(user.nats(), end, 0)
                                 .withRate(BrokerTags.ofUser(user).rate()),
-                        new LoginProof.Callout(answer.text(), null))
+                        new LoginProof.Callout(answer.text(), null, logins.digest()))
                 .signedAs(new SignedUser(null, account, "", account, List.of(), null))
                 .verifiedAs(user.name(), TokenPermissions.texts(user.nats().path("tags")))
                 .requiringProxy(TokenUsers.needsProxy(user.nats()));
     }
 
-    private AuthResult limited(AuthResult result) {
+    private AuthResult limited(AuthResult result, boolean isAuthUser) {
         return result instanceof AuthResult.Accepted accepted
                         && accepted.identity().accountName().equals(callout.account())
-                ? new AuthResult.Accepted(Callouts.withoutRequests(accepted.identity()))
+                ? new AuthResult.Accepted(CalloutSubjects.restrict(accepted.identity(), isAuthUser))
                 : result;
     }
 

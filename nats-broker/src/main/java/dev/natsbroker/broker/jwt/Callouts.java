@@ -2,15 +2,12 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.AuthResult.Rejection;
+import dev.natsbroker.broker.auth.CalloutSubjects;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.NKey;
-import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.config.PermissionOptions;
-import dev.natsbroker.broker.config.SubjectRules;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -23,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @see <a href="https://github.com/nats-io/nats-architecture-and-design/blob/main/adr/ADR-26.md">ADR-26</a>
  */
 final class Callouts {
-    private static final String SUBJECT = "$SYS.REQ.USER.AUTH";
-    private static final PermissionOptions REQUESTS =
-            new PermissionOptions(new SubjectRules(null, List.of(SUBJECT)), SubjectRules.allowAll(), null);
     private static final byte[] NO_HEADERS = {};
 
     /** The prefix of every JWT: the encoded first characters of a JSON object. Any other response is encrypted. */
@@ -91,7 +85,8 @@ final class Callouts {
 
         String user = NKey.randomPublicKey(NKey.Type.USER, server.random());
         return CompletableFuture.supplyAsync(() -> request(service, user, credentials, entry), slow)
-                .thenCompose(request -> server.requests().ask(service.account(), SUBJECT, headers(service), request))
+                .thenCompose(request ->
+                        server.requests().ask(service.account(), CalloutSubjects.REQUESTS, headers(service), request))
                 .thenComposeAsync(
                         answer -> {
                             if (answer.isEmpty()) {
@@ -201,10 +196,5 @@ final class Callouts {
         if (!token.isValidAt(server.clock().now().getEpochSecond())) {
             throw new InvalidTokenException("the response has expired, or is not valid yet");
         }
-    }
-
-    /** The user without the permission to send auth callout requests: in the service's account only the server may send them. */
-    static UserIdentity withoutRequests(UserIdentity user) {
-        return user.withPermissions(Permissions.without(user.permissions(), REQUESTS));
     }
 }

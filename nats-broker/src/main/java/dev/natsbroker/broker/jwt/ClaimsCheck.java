@@ -11,34 +11,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks requests that change accounts, for all kinds of resolvers. Immutable.
  *
- * @param trusted the keys of trusted operators
  * @param options the current options
+ * @param seconds the time now, since 1970
  */
-public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
+public record ClaimsCheck(TrustedOperators operators, BrokerOptions options, long seconds) {
     /**
-     * Checks the new JWT of an account. As in nats-server, the JWT of an unknown account may have any issuer: no client can authenticate in
-     * it.
+     * Checks the new JWT of an account.
      *
      * @param account the expected account; null for any
      * @param inForce the JWT that an account has now, whose signature need not be verified again
-     * @throws IllegalArgumentException if it is not valid, or would lock the users of an account out
+     * @throws IllegalArgumentException if it is not valid, or no valid operator has signed it
      */
     public void requireUpdate(@Nullable String account, String text, UnaryOperator<String> inForce) {
         Token token = Token.readAccount(account, text, key -> text.strip().equals(inForce.apply(key)));
         requireValidClaims(token);
-        if (isStrictOperator(token.issuer())) {
-            throw new IllegalArgumentException("operator requires issuer to be a signing key");
-        }
-        if (options.accounts().containsKey(token.subject()) && !trusted.contains(token.issuer())) {
-            throw new IllegalArgumentException("the server does not trust the issuer " + token.issuer()
-                    + ": sign the account with a signing key of the operator in the server's configuration");
-        }
+        requireValidOperator(token, "account JWT issuer is not trusted");
     }
 
-    private boolean isStrictOperator(String key) {
-        return options.authorization().operator().operators().stream()
-                .map(text -> Token.readAgain(text, Token.Kind.OPERATOR))
-                .anyMatch(operator -> operator.subject().equals(key) && OperatorMode.isStrict(operator));
+    private void requireValidOperator(Token token, String refusal) {
+        String problem = operators.problemOf(token.issuer(), seconds);
+        require(problem == null, refusal + ": " + problem);
     }
 
     private static void requireValidClaims(Token token) {
@@ -62,11 +54,32 @@ public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
     }
 
     /**
-     * The accounts that a request for deletion names.
+     * Reads a request for deletion.
      *
-     * @throws IllegalArgumentException if any of them may not be deleted by this request
+     * @throws IllegalArgumentException if any of its accounts may not be deleted by this request
      */
-    public List<String> accountsToDelete(String text) {
+    public Deletion requestedDeletion(String text) {
+        Token request = deletion(text);
+        requireValidOperator(request, "not trusted");
+        require(!request.isExpiredAt(seconds), "delete claim is expired");
+        List<String> accounts = TokenPermissions.texts(request.nats().path("accounts"));
+        accounts.forEach(this::requireDeletable);
+        return new Deletion(text.strip(), request.issuedAt(), accounts);
+    }
+
+    /**
+     * Reads the request with which another server has deleted an account. It may have expired since.
+     *
+     * @throws IllegalArgumentException if it does not delete that account here
+     */
+    public Deletion reportedDeletion(String account, String text) {
+        requireDeletable(account);
+        Token request = deletion(text);
+        require(TokenPermissions.texts(request.nats().path("accounts")).contains(account), "it is for other accounts");
+        return new Deletion(text, request.issuedAt(), List.of(account));
+    }
+
+    private Token deletion(String text) {
         Token request;
         try {
             request = Token.read(text, Token.Kind.GENERIC);
@@ -74,11 +87,10 @@ public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
         require(request.subject().equals(request.issuer()), "not self signed");
-        require(trusted.contains(request.issuer()), "not trusted");
+        require(operators.trusts(request.issuer()), "not trusted");
+        require(request.notBefore() <= seconds, "delete claim is not yet valid");
         require(request.nats().path("accounts").isArray(), "malformed request");
-        List<String> accounts = TokenPermissions.texts(request.nats().path("accounts"));
-        accounts.forEach(this::requireDeletable);
-        return accounts;
+        return request;
     }
 
     private void requireDeletable(String account) {

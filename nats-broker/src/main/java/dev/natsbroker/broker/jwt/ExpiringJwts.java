@@ -54,7 +54,7 @@ public final class ExpiringJwts {
     }
 
     /** The claims may hold any number. */
-    private static Instant dateOf(long seconds) {
+    static Instant dateOf(long seconds) {
         return Instant.ofEpochSecond(Math.max(0, Math.min(seconds, Instant.MAX.getEpochSecond())));
     }
 }

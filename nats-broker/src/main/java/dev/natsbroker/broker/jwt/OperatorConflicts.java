@@ -81,7 +81,7 @@ final class OperatorConflicts {
 
     private static void requireSameSystemAccount(@Nullable String configured, List<Token> operators) {
         List<String> named = operators.stream()
-                .map(operator -> operator.nats().path("system_account").asString(""))
+                .map(TrustedOperators::systemAccountOf)
                 .filter(account -> !account.isEmpty())
                 .toList();
         require(

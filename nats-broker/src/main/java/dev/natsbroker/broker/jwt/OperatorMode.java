@@ -13,8 +13,6 @@ import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.text.GoFileError;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,11 +23,9 @@ import org.pcollections.TreePMap;
 /**
  * The accounts that trusted operators have signed. Immutable.
  *
- * @param trusted the public keys that may sign accounts
- * @param strict those of them whose accounts may sign users only with signing keys
  * @param options the options, with these accounts in place of configured ones
  */
-public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccounts loaded, BrokerOptions options) {
+public record OperatorMode(TrustedOperators operators, LoadedAccounts loaded, BrokerOptions options) {
     /**
      * Reads the JWTs that {@code options} hold. Untrusted accounts are skipped: no client can authenticate in them.
      *
@@ -48,29 +44,17 @@ public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccou
             VerifiedTokens tokens,
             @Nullable AccountResolver finder) {
         OperatorOptions given = options.authorization().operator();
-        List<Token> operators =
-                given.operators().stream().map(text -> operator(text, tokens)).toList();
-        OperatorConflicts.requireNone(options, operators);
-        Set<String> trusted = new HashSet<>(given.trustedKeys());
-        Set<String> strict = new HashSet<>();
+        TrustedOperators operators = TrustedOperators.of(given, tokens);
+        OperatorConflicts.requireNone(options, operators.tokens());
         String systemAccount = systemAccountOf(options, operators);
-        for (Token operator : operators) {
-            List<String> signingKeys = TokenPermissions.texts(operator.nats().path("signing_keys"));
-            trusted.addAll(signingKeys);
-            if (isStrict(operator)) {
-                strict.addAll(signingKeys);
-            } else {
-                trusted.add(operator.subject());
-            }
-        }
         if (finder != null) {
             finder.open(systemAccount);
         }
-        Map<String, String> texts = all(given, disk, finder == null ? Map.of() : finder.found());
+        Map<String, String> texts =
+                all(given, new JwtOrder(operators), disk, finder == null ? Map.of() : finder.found());
         AccountSet set = new AccountSet(LoadedAccounts.NONE, systemAccount, tokens, seconds, log);
         OperatorMode empty = new OperatorMode(
-                List.copyOf(trusted),
-                Set.copyOf(strict),
+                operators,
                 LoadedAccounts.NONE,
                 options.toBuilder().systemAccount(systemAccount).build());
         texts.forEach((key, text) -> empty.put(set, key, text, tokens, log));
@@ -120,11 +104,11 @@ public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccou
     }
 
     private void put(AccountSet set, String key, String text, VerifiedTokens tokens, ServerLog log) {
-        Token token = account(key, text, trusted, tokens, log);
+        Token token = account(key, text, operators, tokens, log);
         if (token == null) {
             set.remove(key);
         } else {
-            set.put(TrustedAccount.of(token, text, strict.contains(token.issuer())));
+            set.put(TrustedAccount.of(token, text, operators.isStrictWith(token.issuer())));
         }
     }
 
@@ -138,8 +122,7 @@ public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccou
             all = all.plus(system, AccountOptions.of(system));
         }
         return new OperatorMode(
-                trusted,
-                strict,
+                operators,
                 next,
                 options.toBuilder().set(AuthorizationKeys.ACCOUNTS, all).build());
     }
@@ -160,28 +143,20 @@ public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccou
      * @throws IllegalArgumentException if that token is invalid
      */
     public static BrokerOptions withSystemAccount(BrokerOptions options) {
-        VerifiedTokens tokens = new VerifiedTokens();
-        List<Token> operators = options.authorization().operator().operators().stream()
-                .map(text -> operator(text, tokens))
-                .toList();
+        TrustedOperators operators = TrustedOperators.of(options.authorization().operator(), new VerifiedTokens());
         return options.toBuilder()
                 .systemAccount(systemAccountOf(options, operators))
                 .build();
     }
 
-    private static @Nullable String systemAccountOf(BrokerOptions options, List<Token> operators) {
+    private static @Nullable String systemAccountOf(BrokerOptions options, TrustedOperators operators) {
         return options.systemAccount() != null
                 ? options.systemAccount()
-                : operators.stream()
-                        .map(operator -> operator.nats().path("system_account").asString(""))
+                : operators.tokens().stream()
+                        .map(TrustedOperators::systemAccountOf)
                         .filter(name -> !name.isEmpty())
                         .findFirst()
                         .orElse(null);
-    }
-
-    /** Whether only the signing keys of {@code operator} may sign accounts, and its own key may not. */
-    static boolean isStrict(Token operator) {
-        return operator.nats().path("strict_signing_key_usage").asBoolean(false);
     }
 
     /** The JWT of an account; empty if it is not in effect. */
@@ -196,10 +171,10 @@ public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccou
         return pinned.isEmpty() || pinned.contains(account) || account.equals(options.systemAccount());
     }
 
-    /** All account JWTs; those that were resolved or sent to the server override the configured ones. */
-    private static Map<String, String> all(OperatorOptions given, Disk disk, Map<String, String> found) {
-        Map<String, String> all = new TreeMap<>(given.accounts());
-        all.putAll(found);
+    /** All account JWTs: those that were resolved or sent to the server, and the configured ones. */
+    private static Map<String, String> all(
+            OperatorOptions given, JwtOrder order, Disk disk, Map<String, String> found) {
+        Map<String, String> all = new TreeMap<>(found);
         if (given.resolver() != null) {
             try {
                 all.putAll(new AccountFolder(disk, given.resolver()).all());
@@ -207,6 +182,7 @@ public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccou
                 throw unreadable(given.resolver(), e);
             }
         }
+        given.accounts().forEach((key, preloaded) -> all.merge(key, preloaded, order::orPreloaded));
         return all;
     }
 
@@ -222,8 +198,9 @@ public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccou
                 throw unreadable(folder, e);
             }
         }
-        text = text == null ? found.get(key) : text;
-        return text == null ? given.accounts().get(key) : text;
+        return new JwtOrder(operators)
+                .orPreloaded(
+                        text == null ? found.get(key) : text, given.accounts().get(key));
     }
 
     private static IllegalArgumentException unreadable(ResolverOptions folder, IOException failure) {
@@ -241,22 +218,14 @@ public record OperatorMode(List<String> trusted, Set<String> strict, LoadedAccou
         return NKey.isPublicKey(NKey.Type.ACCOUNT, systemAccount) && (given.resolver() != null || given.asksServers());
     }
 
-    private static Token operator(String text, VerifiedTokens tokens) {
-        try {
-            return tokens.read(text, Token.Kind.OPERATOR);
-        } catch (InvalidTokenException e) {
-            throw new IllegalArgumentException("the JWT of the operator cannot be used: " + e.getMessage(), e);
-        }
-    }
-
     private static @Nullable Token account(
-            String key, String text, List<String> trusted, VerifiedTokens tokens, ServerLog log) {
+            String key, String text, TrustedOperators operators, VerifiedTokens tokens, ServerLog log) {
         String problem;
         try {
             Token token = tokens.read(text, Token.Kind.ACCOUNT);
             if (!token.subject().equals(key)) {
                 problem = "it is for another account";
-            } else if (!trusted.contains(token.issuer())) {
+            } else if (!operators.trusts(token.issuer())) {
                 problem = "no trusted operator has signed it";
             } else {
                 return token;

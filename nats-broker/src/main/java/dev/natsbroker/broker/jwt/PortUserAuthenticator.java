@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.Authenticator;
+import dev.natsbroker.broker.auth.CalloutSubjects;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.LoginAttempt;
 import dev.natsbroker.broker.auth.LoginRequirements;
@@ -51,6 +52,8 @@ public record PortUserAuthenticator(Authenticator configured, OperatorMode mode,
                     "authentication error - account " + user.accountName() + " is unknown or has expired",
                     AuthResult.Rejection.ACCOUNT_ENDED);
         }
-        return new AuthResult.Accepted(user.endingWithAccount(account.token().expires()));
+        UserIdentity limited =
+                account.serviceFor(user.verified().name()) == null ? user : CalloutSubjects.restrict(user, false);
+        return new AuthResult.Accepted(limited.endingWithAccount(account.token().expires()));
     }
 }

@@ -33,14 +33,14 @@ public final class ResolvedAccounts implements AccountRegistry {
     @Override
     public Update update(@Nullable String account, String text) {
         Token token = Token.readAccount(account, text, verified -> true);
-        boolean isKnown = finder.update(token.subject(), text.strip());
+        boolean isKnown = finder.update(token, text.strip());
         String known = isCache ? "jwt updated cache" : "jwt updated";
         String unknown = isCache ? "jwt update cache skipped" : "jwt update skipped";
         return new Update(token.subject(), isKnown ? known : unknown);
     }
 
     @Override
-    public void delete(List<String> accounts) {
-        finder.forget(accounts);
+    public int delete(Deletion deletion) {
+        return finder.forget(deletion);
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jwt;
 
+import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.disk.Disk;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredAccounts implements AccountRegistry {
     private final AccountFolder folder;
     private final Supplier<Map<String, String>> preloaded;
+    private final Supplier<TrustedOperators> operators;
     private final Consumer<Collection<String>> onChange;
     private final long limit;
     private final ReentrantLock lock = new ReentrantLock();
@@ -33,7 +36,7 @@ public final class StoredAccounts implements AccountRegistry {
 
     /**
      * @param limit how many accounts there may be, with the preloaded ones; 0 for any number
-     * @param preloaded the JWTs of {@code resolver_preload}, which those in the directory override
+     * @param preloaded the JWTs of {@code resolver_preload}
      * @param onChange applies what the directory has for these accounts
      */
     public StoredAccounts(
@@ -41,8 +44,10 @@ public final class StoredAccounts implements AccountRegistry {
             ResolverOptions options,
             long limit,
             Supplier<Map<String, String>> preloaded,
+            Supplier<TrustedOperators> operators,
             Consumer<Collection<String>> onChange) {
         this.preloaded = preloaded;
+        this.operators = operators;
         this.folder = new AccountFolder(disk, options);
         this.onChange = onChange;
         this.limit = limit;
@@ -62,66 +67,104 @@ public final class StoredAccounts implements AccountRegistry {
 
     @Override
     public SortedMap<String, String> all() {
-        SortedMap<String, String> all = new TreeMap<>(preloaded.get());
-        all.putAll(locked(folder::all));
+        SortedMap<String, String> all = locked(folder::all);
+        JwtOrder order = order();
+        preloaded.get().forEach((account, text) -> all.merge(account, text, order::orPreloaded));
         return all;
     }
 
     /** Reads only one file: any client can trigger this by connecting. */
     @Override
     public String tokenOf(String account) {
+        return locked(() -> Objects.requireNonNullElse(
+                order().orPreloaded(folder.tokenOf(account), preloaded.get().get(account)), ""));
+    }
+
+    @Override
+    public SortedMap<String, String> deletions() {
         return locked(() -> {
-            String kept = folder.tokenOf(account);
-            return kept == null ? preloaded.get().getOrDefault(account, "") : kept;
+            SortedMap<String, String> requests = new TreeMap<>();
+            for (String account : folder.deletedAccounts()) {
+                String request = tokenOf(account).isEmpty() ? folder.deletionOf(account) : "";
+                if (!request.isEmpty()) {
+                    requests.put(account, request);
+                }
+            }
+            return requests;
         });
     }
 
     @Override
     public Update update(@Nullable String account, String text) {
-        String key = Token.readAccount(account, text, verified -> true).subject();
-        if (locked(() -> save(Map.of(key, text.strip()))) == 0) {
-            throw new IllegalArgumentException("jwt store is full");
-        }
-        return new Update(key, "jwt updated");
+        Token token = Token.readAccount(account, text, verified -> true);
+        return locked(() -> {
+            String present = tokenOf(token.subject());
+            if (!present.equals(text.strip())) {
+                order().requireNotOlder(token, present);
+            }
+            if (isDeleted(token, present)) {
+                throw new IllegalArgumentException("jwt was deleted, it must be re-issued");
+            }
+            if (save(Map.of(token.subject(), text.strip())) == 0) {
+                throw new IllegalArgumentException("jwt store is full");
+            }
+            return new Update(token.subject(), "jwt updated");
+        });
     }
 
     @Override
-    public void delete(List<String> accounts) {
+    public int delete(Deletion deletion) {
         String rejection = folder.refusesDeletion();
         if (rejection != null) {
             throw new IllegalArgumentException(rejection);
         }
-        locked(() -> {
-            Map<String, @Nullable String> before = new HashMap<>();
-            try {
-                for (String account : Set.copyOf(accounts)) {
-                    before.put(account, folder.tokenOf(account));
-                    folder.delete(account);
-                    if (limit > 0 && !preloaded.get().containsKey(account)) {
-                        counted().remove(account);
-                    }
-                }
-            } finally {
-                putInForce(before);
+        return locked(() -> {
+            List<String> ended = deletion.accounts().stream()
+                    .filter(account -> !order().isAfter(tokenOf(account), deletion.issuedAt()))
+                    .toList();
+            remove(Set.copyOf(ended));
+            for (String account : ended) { // only now, since a deletion that is taken back must not spread
+                folder.keepDeletion(account, deletion);
             }
-            return before.size();
+            return deletion.accounts().size() - ended.size();
         });
     }
 
+    private void remove(Set<String> accounts) throws IOException {
+        Map<String, @Nullable String> before = new HashMap<>();
+        try {
+            for (String account : accounts) {
+                before.put(account, folder.tokenOf(account));
+                folder.delete(account);
+                if (limit > 0 && !preloaded.get().containsKey(account)) {
+                    counted().remove(account);
+                }
+            }
+        } finally {
+            putInForce(before);
+        }
+    }
+
+    /** Whether another server's deletion could change anything here. Most have been applied, and need not be verified again. */
+    public boolean lacksDeletion(String account, String request) {
+        return folder.refusesDeletion() == null
+                && NKey.isPublicKey(NKey.Type.ACCOUNT, account)
+                && locked(() -> !tokenOf(account).isEmpty() || !request.equals(folder.deletionOf(account)));
+    }
+
     /**
-     * Merges another server's JWTs: accepts those that a trusted operator signed later than the JWT that this server has, or has deleted.
+     * Merges another server's JWTs: accepts those that a trusted operator signed later than this server's JWT or deletion.
      *
      * @return the number of accepted JWTs
      * @throws IllegalArgumentException if the server cannot work with them, or the limit has left some out
      */
-    public int merge(Collection<String> offered, List<String> trusted) {
+    public int merge(Collection<String> offered) {
         return locked(() -> {
             Map<String, String> newer = new TreeMap<>();
             for (String text : offered) {
-                Token token = isKept(text) ? null : readOrNull(text);
+                Token token = isKept(text) ? null : order().trusted(text);
                 if (token != null
-                        && trusted.contains(token.issuer())
-                        && isNewer(token, newer.getOrDefault(token.subject(), tokenOf(token.subject())))) {
+                        && isNewer(token, text, newer.getOrDefault(token.subject(), tokenOf(token.subject())))) {
                     newer.put(token.subject(), text);
                 }
             }
@@ -199,18 +242,17 @@ public final class StoredAccounts implements AccountRegistry {
         }
     }
 
-    private boolean isNewer(Token offered, String present) throws IOException {
-        String last = present.isEmpty() ? folder.deleted(offered.subject()) : present;
-        Token own = last == null ? null : readOrNull(last);
-        return own == null || offered.issuedAt() > own.issuedAt();
+    private JwtOrder order() {
+        return new JwtOrder(operators.get());
     }
 
-    private static @Nullable Token readOrNull(String text) {
-        try {
-            return Token.readAccount(null, text, verified -> false);
-        } catch (IllegalArgumentException e) {
-            return null; // one damaged file must not block the other accounts
-        }
+    private boolean isNewer(Token offered, String text, String present) throws IOException {
+        return order().replaces(offered, text, present) && !isDeleted(offered, present);
+    }
+
+    /** A tombstone stays when its account is signed again, and then has no say. */
+    private boolean isDeleted(Token offered, String present) throws IOException {
+        return present.isEmpty() && offered.issuedAt() <= folder.deletedAt(offered.subject());
     }
 
     /** Rolls back a change that the server cannot work with: its next start would fail. */
@@ -225,7 +267,7 @@ public final class StoredAccounts implements AccountRegistry {
             for (String account : before.keySet()) {
                 String token = before.get(account);
                 if (token == null) {
-                    folder.delete(account);
+                    folder.discard(account);
                 } else {
                     folder.save(account, token);
                 }

@@ -149,7 +149,7 @@ public final class TokenAuthenticator implements Authenticator {
     }
 
     private CompletionStage<AuthResult> admit(Token user, String text, Credentials credentials, Executor slow) {
-        TrustedAccount account = users.accountOf(user);
+        TrustedAccount account = accountOfNew(user);
         LoginProof.Jwt proof = new LoginProof.Jwt(text, credentials.isSignedBy(user.subject()));
         requireProof(user, account, proof);
         UserIdentity identity = users.identity(user, account, credentials, proof);
@@ -181,11 +181,22 @@ public final class TokenAuthenticator implements Authenticator {
             throw new InvalidTokenException("the response is not from the account");
         }
         Token user = answer.user();
-        TrustedAccount account = users.accountOf(user);
+        TrustedAccount account = accountOfNew(user);
         requireMaySend(asked, account);
-        LoginProof proof = new LoginProof.Callout(answer.text(), ((LoginProof.Jwt) entry.proof()).text());
+        LoginProof proof = new LoginProof.Callout(answer.text(), ((LoginProof.Jwt) entry.proof()).text(), "");
         UserIdentity identity = users.identity(user, account, credentials, proof);
         return succeeding(entry, identity).named(answer.nameOr(credentials));
+    }
+
+    /** The account of a user who logs in. Unlike a connected one, it needs an operator that has not expired. */
+    private TrustedAccount accountOfNew(Token user) {
+        TrustedAccount account = users.accountOf(user);
+        String problem = mode.operators()
+                .problemOf(account.token().issuer(), users.clock().now().getEpochSecond());
+        if (problem != null) {
+            throw new InvalidTokenException(problem);
+        }
+        return account;
     }
 
     private static void requireMaySend(TrustedAccount asked, TrustedAccount target) {

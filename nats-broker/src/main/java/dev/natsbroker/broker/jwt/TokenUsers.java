@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.AuthResult;
+import dev.natsbroker.broker.auth.CalloutSubjects;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.auth.Permissions;
@@ -118,7 +119,10 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
                 .verifiedAs(proof instanceof LoginProof.Callout ? user.name() : user.subject(), grant.tags())
                 .signedAs(signed(grant, account, shown))
                 .requiringProxy(needsProxy(claims));
-        return account.service() == null ? identity : Callouts.withoutRequests(identity);
+        return account.service() == null
+                ? identity
+                : CalloutSubjects.restrict(
+                        identity, proof instanceof LoginProof.Jwt && account.serviceFor(user.subject()) == null);
     }
 
     /** What the account now grants an absent user: nothing if it would reject the login, and null if it imposes no restriction. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.server;
 
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.OperatorOptions;
 import dev.natsbroker.broker.config.OptionsDifference;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.connection.Clients;
@@ -78,7 +79,7 @@ public final class BrokerRuntime {
         Refusals refusals = new Refusals(outside.log(), outside.clock());
         Environment environment = outside.withLog(refusals);
         this.logins = LoginServices.of(given, environment, this::clusterName);
-        this.initial = ConfigurationCheck.load(given, environment, logins);
+        this.initial = ConfigurationCheck.load(given, OperatorOptions.NONE, environment, logins);
         BrokerOptions options = initial.options();
         BrokerClock clock = environment.clock();
         MemoryWatch memory = refusals.memory();
@@ -123,7 +124,7 @@ public final class BrokerRuntime {
      * @throws IllegalArgumentException if the options cannot be used
      */
     public static void check(BrokerOptions options, Environment environment) {
-        ConfigurationCheck.load(options, environment, null);
+        ConfigurationCheck.load(options, OperatorOptions.NONE, environment, null);
     }
 
     /**
@@ -296,7 +297,8 @@ public final class BrokerRuntime {
 
     /** Files are read under the lock, too: a reload must not bring back what an earlier one has read. */
     private void apply(BrokerOptions given) {
-        ServerConfiguration next = ConfigurationCheck.load(given, server.environment(), logins);
+        ServerConfiguration next = ConfigurationCheck.load(
+                given, state.options().authorization().operator(), server.environment(), logins);
         OptionsDifference difference = OptionsDifference.between(state.options(), next.options());
         difference.requireReloadable();
         if (cluster == null

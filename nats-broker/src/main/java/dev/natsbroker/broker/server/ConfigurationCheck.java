@@ -7,13 +7,17 @@ import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.auth.LoginChecks;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CalloutOptions;
+import dev.natsbroker.broker.config.OperatorOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.jwt.AccountResolver;
 import dev.natsbroker.broker.jwt.CalloutAuthenticator;
+import dev.natsbroker.broker.jwt.CalloutLogins;
 import dev.natsbroker.broker.jwt.CalloutServer;
 import dev.natsbroker.broker.jwt.OperatorMode;
 import dev.natsbroker.broker.jwt.PortUserAuthenticator;
 import dev.natsbroker.broker.jwt.TokenAuthenticator;
+import dev.natsbroker.broker.jwt.TrustedOperators;
+import dev.natsbroker.broker.jwt.UndelegatedAuthenticator;
 import dev.natsbroker.broker.jwt.VerifiedTokens;
 import dev.natsbroker.broker.monitoring.LoadedCredentials;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -28,6 +32,7 @@ import dev.natsbroker.broker.transport.EventLoops;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,10 +46,12 @@ final class ConfigurationCheck {
     /**
      * The configuration that the options describe.
      *
+     * @param running the operators in use; {@link OperatorOptions#NONE} unless this is a reload
      * @param logins the authentication state that survives reloads; null for a configuration test
      * @throws IllegalArgumentException if the options contradict each other or name something that cannot be used
      */
-    static ServerConfiguration load(BrokerOptions given, Environment environment, @Nullable LoginServices logins) {
+    static ServerConfiguration load(
+            BrokerOptions given, OperatorOptions running, Environment environment, @Nullable LoginServices logins) {
         LocaleCheck.requireWorkingDirectory(given.jetStream(), environment.disk());
         BrokerClock clock = environment.clock();
         ServerLog log = environment.log();
@@ -52,9 +59,12 @@ final class ConfigurationCheck {
         CalloutServer callouts = logins == null ? null : logins.callouts();
         AccountResolver resolver = logins == null ? null : logins.resolver();
         VerifiedTokens tokens = logins == null ? new VerifiedTokens() : logins.tokens();
-        OperatorMode operator = given.authorization().operator().isEnabled()
-                ? OperatorMode.of(given, clock.now().getEpochSecond(), log, environment.disk(), tokens, resolver)
-                : null;
+        OperatorMode operator = null;
+        if (given.authorization().operator().isEnabled()) {
+            long now = clock.now().getEpochSecond();
+            TrustedOperators.requireAcceptable(given.authorization().operator(), running, now, tokens);
+            operator = OperatorMode.of(given, now, log, environment.disk(), tokens, resolver);
+        }
         BrokerOptions options = operator == null ? given : operator.options();
         options.validate();
         LoadedCredentials credentials = LoadedCredentials.of(options);
@@ -73,9 +83,7 @@ final class ConfigurationCheck {
                 options,
                 new ConnectionAdmission(
                         options,
-                        users -> byJwt == null
-                                ? withCallout(users, options, callouts)
-                                : withOperator(users, byJwt, clock),
+                        byJwt == null ? withCallout(options, callouts) : users -> withOperator(users, byJwt, clock),
                         checks,
                         logins == null ? new AdmittedPeers() : logins.peers()),
                 byJwt,
@@ -116,11 +124,15 @@ final class ConfigurationCheck {
         return users.hasOwnUsers() ? new PortUserAuthenticator(users, byJwt.mode(), clock) : byJwt;
     }
 
-    private static Authenticator withCallout(
-            ConfiguredAuthenticator users, BrokerOptions options, @Nullable CalloutServer server) {
+    private static Function<ConfiguredAuthenticator, Authenticator> withCallout(
+            BrokerOptions options, @Nullable CalloutServer server) {
         CalloutOptions callout = options.authorization().callout();
-        return callout == null || server == null || users.hasOwnUsers()
-                ? users
-                : new CalloutAuthenticator(users, options, callout, server);
+        if (callout == null || server == null) {
+            return users -> users;
+        }
+        CalloutLogins logins = CalloutLogins.of(options);
+        return users -> users.hasOwnUsers()
+                ? new UndelegatedAuthenticator(users, callout)
+                : new CalloutAuthenticator(users, options, callout, logins, server);
     }
 }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.server;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.config.OperatorOptions;
 import dev.natsbroker.broker.config.OptionsDifference;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.monitoring.BrokerView;
@@ -155,7 +156,8 @@ final class ConfigurationWatch {
         String digest = wanted.process().configDigest();
         try {
             ReloadedOptions reloaded = new ReloadedOptions(view, wanted);
-            BrokerOptions next = ConfigurationCheck.load(reloaded.options(), environment.withLog(SILENT), null)
+            BrokerOptions next = ConfigurationCheck.load(
+                            reloaded.options(), OperatorOptions.NONE, environment.withLog(SILENT), null)
                     .options();
             List<String> needRestart = new ArrayList<>(reloaded.deferred());
             needRestart.addAll(OptionsDifference.between(view.options(), next).refusedOptions());

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.jwt.AccountRegistry;
-import java.util.List;
+import dev.natsbroker.broker.jwt.TrustedOperators;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reload reads the configuration again, and fails with the reason if that cannot be used; null if there is none to read
  * @param accounts the accounts of operator mode that may change; null if there are none
- * @param operators the public keys of trusted operators
+ * @param operators those in effect; only if there are accounts
  */
 public record Administration(
-        @Nullable Runnable reload, @Nullable AccountRegistry accounts, Supplier<List<String>> operators) {}
+        @Nullable Runnable reload, @Nullable AccountRegistry accounts, Supplier<TrustedOperators> operators) {}

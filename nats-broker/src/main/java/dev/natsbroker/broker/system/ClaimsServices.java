@@ -3,7 +3,9 @@ package dev.natsbroker.broker.system;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.jwt.AccountRegistry;
 import dev.natsbroker.broker.jwt.ClaimsCheck;
+import dev.natsbroker.broker.jwt.Deletion;
 import dev.natsbroker.broker.jwt.InvalidClaimsException;
+import dev.natsbroker.broker.jwt.TrustedOperators;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import java.nio.charset.StandardCharsets;
@@ -15,11 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores and returns account JWTs for {@code nsc push} and {@code nsc pull}. Used by one thread.
- *
- * @param operators the keys of trusted operators
  */
 record ClaimsServices(
-        BrokerView view, ServerIdentity server, AccountRegistry accounts, Supplier<List<String>> operators) {
+        BrokerView view, ServerIdentity server, AccountRegistry accounts, Supplier<TrustedOperators> operators) {
     private static final int OK = 200;
     private static final int FAILED = 500;
     private static final String NO_ACCOUNT = "n/a";
@@ -57,9 +57,12 @@ record ClaimsServices(
 
     private byte[] delete(String text) {
         try {
-            List<String> named = check().accountsToDelete(text);
-            accounts.delete(named);
-            return server.message("data", new Done(null, OK, "deleted " + named.size() + " accounts"));
+            Deletion deletion = check().requestedDeletion(text);
+            int kept = accounts.delete(deletion);
+            String deleted = "deleted " + (deletion.accounts().size() - kept) + " accounts";
+            return kept == 0
+                    ? server.message("data", new Done(null, OK, deleted))
+                    : failure(null, deleted + ", failed for " + kept + " - jwt was re-issued after the delete");
         } catch (IllegalArgumentException e) {
             return failure(
                     null, "delete accounts request by " + ClaimsCheck.senderOf(text) + " failed - " + e.getMessage());
@@ -72,14 +75,17 @@ record ClaimsServices(
     }
 
     private ClaimsCheck check() {
-        return new ClaimsCheck(operators.get(), view.options());
+        return new ClaimsCheck(operators.get(), view.options(), view.now().getEpochSecond());
     }
 
-    /** All JWTs, each prefixed with its account, followed by an empty message. */
+    /** All JWTs and deletions, each prefixed with its account, followed by an empty message. */
     private List<byte[]> pack() {
         List<byte[]> messages = new ArrayList<>();
         accounts.all()
                 .forEach((account, token) -> messages.add((account + '|' + token).getBytes(StandardCharsets.UTF_8)));
+        accounts.deletions()
+                .forEach((account, request) ->
+                        messages.add((ClaimsSync.DELETED + account + '|' + request).getBytes(StandardCharsets.UTF_8)));
         messages.add(new byte[0]);
         return messages;
     }

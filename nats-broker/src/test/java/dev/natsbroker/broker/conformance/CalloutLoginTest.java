@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
 /** What an auth callout is told, and what holds for those whom it admits, as with nats-server 2.15.1. */
@@ -210,6 +213,47 @@ class CalloutLoginTest {
         assertThat(client.readUntil(line -> true)).isEqualTo("-ERR 'Authorization Violation'");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"CLIENT", "LEAF"})
+    @Tag("full")
+    void shouldKeepUsersThroughAReloadOfOtherOptionsWhileTheServiceIsAway(Port port) throws IOException {
+        assumeFalse(TestServer.isReference(), "nats-server before 2.15.3 closes them");
+        start(conf(""), TO_APP);
+        LoginPeer peer = open(port);
+        assertThat(peer.logIn(ALICE)).isEqualTo("APP");
+        service.decide(request -> null);
+
+        server.reload(conf("", "max_payload: 100000")
+                .replace("password: guest", "password: guest, permissions: { publish: a }")
+                .replace("accounts {", "accounts { NEW {}"));
+
+        assertThat(open(Port.CLIENT).logIn(ALICE))
+                .as("a login behind all answers")
+                .isNull();
+        assertThat(service.requests()).hasSize(2);
+        assertThat(peer.publishes()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "password: guest,password: other",
+        "user: own,user: other",
+        "proxy_required: true,proxy_required: false",
+        "password: guest,password: guest allowed_connection_types: [ MQTT ]",
+        "system_account: SYS,'system_account: SYS, server_tags: [ a ]'"
+    })
+    @Tag("full")
+    void shouldAskAgainAfterAChangeOfTheLoginsOrTags(String before, String after) throws IOException {
+        start(conf(""), TO_APP);
+        LoginPeer client = open(Port.CLIENT);
+        assertThat(client.logIn(ALICE)).isEqualTo("APP");
+        service.decide(request -> null);
+
+        server.reload(conf("").replace(before, after.replace(" allowed", ", allowed")));
+
+        assertThat(client.readUntil(line -> false)).isIn("-ERR 'Authorization Violation'", "");
+    }
+
     @Test
     @Tag("full")
     void shouldAskAgainAboutEachUserAfterAReloadAndKeepThoseWhomTheServiceKeeps() throws IOException {
@@ -222,7 +266,7 @@ class CalloutLoginTest {
         }
         service.decide(request -> request.at("/connect_opts/user").asString().equals("u7") ? null : TO_APP);
 
-        server.reload(conf(""));
+        server.reload(conf("", "server_tags: [ new ]"));
 
         assertThat(clients.remove(7).readUntil(line -> false)).isEqualTo("-ERR 'Authorization Violation'");
         Await.until("a second request about each", () -> service.requests().size() == 40);

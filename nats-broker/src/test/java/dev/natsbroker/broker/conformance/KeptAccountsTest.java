@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jwt.Deletion;
 import dev.natsbroker.broker.jwt.StoredAccounts;
+import dev.natsbroker.broker.jwt.TrustedOperators;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,11 +34,17 @@ class KeptAccountsTest {
                 new ResolverOptions(folder.resolve("jwt"), true, false, ResolverOptions.DEFAULT_INTERVAL),
                 0,
                 Map::of,
+                () -> new TrustedOperators(List.of(), List.of(OPERATOR.publicKey())),
                 changed -> {
                     if (isRejected) {
                         throw new IllegalArgumentException("cannot work with that");
                     }
                 });
+    }
+
+    private static Deletion deletion(String account) {
+        String request = Tokens.sign(OPERATOR, OPERATOR.publicKey(), "generic", "", "'accounts':['" + account + "']");
+        return new Deletion(request, Tokens.SIGNED, List.of(account));
     }
 
     @Test
@@ -52,10 +60,14 @@ class KeptAccountsTest {
                 .hasMessage("cannot work with that");
         assertThatThrownBy(() -> registry.update(null, Tokens.account(OPERATOR, OTHER, "", "")))
                 .hasMessage("cannot work with that");
-        assertThatThrownBy(() -> registry.delete(List.of(ACCOUNT.publicKey()))).hasMessage("cannot work with that");
+        assertThatThrownBy(() -> registry.delete(deletion(ACCOUNT.publicKey()))).hasMessage("cannot work with that");
 
         // then
         assertThat(registry.all()).containsOnlyKeys(ACCOUNT.publicKey()).containsValue(first);
+        assertThat(registry.deletions()).isEmpty();
+        isRejected = false;
+        registry.update(null, Tokens.account(OPERATOR, OTHER, "", ""));
+        registry.update(null, first);
     }
 
     @Test
@@ -64,7 +76,7 @@ class KeptAccountsTest {
         StoredAccounts registry = registry();
         registry.update(null, Tokens.account(OPERATOR, ACCOUNT, "", ""));
 
-        registry.delete(List.of("../other"));
+        registry.delete(deletion("../other"));
 
         assertThat(other).exists();
     }

@@ -63,7 +63,7 @@ class CalloutCertificateTest {
                 LoginChecks.direct(BrokerClock.system()),
                 new CalloutQueue(BrokerClock.system(), Runnable::run));
         CalloutAuthenticator authenticator =
-                new CalloutAuthenticator(Ports.ofClients(options), options, callout, server);
+                new CalloutAuthenticator(Ports.ofClients(options), options, callout, CalloutLogins.of(options), server);
         Credentials credentials = new Credentials(
                 user, null, null, null, null, null, null, null, ConnectionType.STANDARD, List.of(certificate()));
         return authenticator

@@ -29,7 +29,7 @@ class CalloutQueueTest {
 
     private CompletableFuture<AuthResult> add(String login, String request) {
         return queue.add(
-                        new LoginProof.Callout(login, null),
+                        new LoginProof.Callout(login, null, ""),
                         () -> sent.computeIfAbsent(request, name -> new CompletableFuture<>()))
                 .toCompletableFuture();
     }

@@ -20,7 +20,8 @@ class ClaimsCheckTest {
                 "'mappings':{'a':[{'subject':'b.$1'}]}"
             })
     void shouldRejectAnUpdateWithAMappingThatCannotBeUsed(String claims) {
-        ClaimsCheck check = new ClaimsCheck(List.of(OPERATOR.publicKey()), BrokerOptions.defaults());
+        ClaimsCheck check = new ClaimsCheck(
+                new TrustedOperators(List.of(), List.of(OPERATOR.publicKey())), BrokerOptions.defaults(), 0);
         String update = Tokens.account(OPERATOR, Tokens.key(NKey.Type.ACCOUNT), "", claims);
 
         assertThatThrownBy(() -> check.requireUpdate(null, update, account -> ""))

@@ -24,7 +24,8 @@ public final class JwtTarget implements FuzzTarget {
     private final String user = NKey.generate(NKey.Type.USER, new Random(1)).publicKey();
     private final String otherAccount =
             NKey.generate(NKey.Type.ACCOUNT, new Random(2)).publicKey();
-    private final ClaimsCheck updates = new ClaimsCheck(List.of(operator.publicKey()), BrokerOptions.defaults());
+    private final ClaimsCheck updates = new ClaimsCheck(
+            new TrustedOperators(List.of(), List.of(operator.publicKey())), BrokerOptions.defaults(), 0);
 
     @Override
     public Stream<byte[]> seeds() {

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.IndirectPublishing;
+import dev.natsbroker.broker.auth.CalloutSubjects;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.auth.PermissionsHeader;
 import dev.natsbroker.broker.jetstream.model.ApiError;
@@ -47,6 +48,7 @@ record DestinationGuard(ApiRequest request) {
             requireNoApi(REPUBLISH, destination);
             requirePermission(REPUBLISH, destination);
         }
+        requireNoCallouts(stream, before == null ? List.of() : before.subjects());
         List<String> known = before == null ? List.of() : originFilters(before);
         originFilters(stream).stream().filter(filter -> !known.contains(filter)).forEach(this::requireOrigin);
     }
@@ -75,6 +77,7 @@ record DestinationGuard(ApiRequest request) {
         if (destination != null) {
             requirePermission(REPUBLISH, destination);
         }
+        requireNoCallouts(stream, List.of());
         originFilters(stream).forEach(this::requireOrigin);
         consumers.forEach(consumer -> requirePermission(DELIVER, consumer.deliverSubject()));
     }
@@ -118,6 +121,21 @@ record DestinationGuard(ApiRequest request) {
                 external.apiPrefix() + ".CONSUMER.>",
                 external.deliverPrefix() + ".M.*",
                 external.deliverPrefix() + ".S.*");
+    }
+
+    /** A stream is a subscriber without permissions, so it must not read for a user what the user may not. */
+    private void requireNoCallouts(StreamConfig stream, List<String> known) {
+        List<Permissions> senders = senders().toList();
+        for (String subject : stream.subjects()) {
+            if (Subjects.isValid(subject)
+                    && senders.stream().anyMatch(sender -> CalloutSubjects.wouldReveal(subject, sender))
+                    && !known.contains(subject)) {
+                throw rejection(
+                        "subject",
+                        subject,
+                        "would store the logins that the auth callout gets; choose another subject, or connect as one of auth_users");
+            }
+        }
     }
 
     private static void requireNoApi(String what, String filter) {

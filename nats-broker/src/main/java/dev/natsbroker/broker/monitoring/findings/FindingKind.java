@@ -60,8 +60,8 @@ public enum FindingKind {
     CERTIFICATE_NOT_LOADED("certificates", "changed files were not reloaded", "they cannot be loaded"),
     JWT_EXPIRY(
             "certificates",
-            "a fifth of its lifetime is left, at most 30 days",
-            "a twentieth, at most 7 days; or not valid yet"),
+            "a fifth of its lifetime is left, at most 30 days; 30 days for an operator",
+            "a twentieth, at most 7 days; 7 days for an operator"),
     STREAM_NO_LEADER("streams", "", "no leader, or most replicas are unreachable"),
     STREAM_FAILED("streams", "", "the [store has a problem](../operations.md#troubleshooting-the-store)"),
     PARTITION_MISSING("streams", "", "a [partition](#partitioned-streams) does not exist"),

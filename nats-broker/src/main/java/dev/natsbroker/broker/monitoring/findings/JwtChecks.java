@@ -22,7 +22,9 @@ record JwtChecks(Inspection inspection) {
                 .filter(account -> !account.equals(inspection.view().options().systemAccount()))
                 .collect(Collectors.toSet());
         for (JwtValidity jwt : all) {
-            Lifetime lifetime = new Lifetime(jwt.issued(), jwt.expires());
+            // No tool renews an operator, and its key may be locked away, so even a short life gets the longest notice.
+            Instant start = jwt.kind() == JwtValidity.Kind.OPERATOR ? Instant.MIN : jwt.issued();
+            Lifetime lifetime = new Lifetime(start, jwt.expires());
             FindingSeverity severity = lifetime.severityAt(now);
             if (severity != null && !abandoned.contains(jwt.account())) {
                 inspection.add(about(jwt)
@@ -49,7 +51,8 @@ record JwtChecks(Inspection inspection) {
 
     private static String consequence(JwtValidity jwt) {
         return switch (jwt.kind()) {
-            case OPERATOR -> "The operator's JWT is not valid";
+            case OPERATOR ->
+                "The server refuses the logins and updates of the operator's accounts, and does not start,";
             case ACCOUNT -> "The account's clients are disconnected and rejected";
             case ACTIVATION -> "The import carries no messages";
             case LEAF_REMOTE -> "The hub disconnects and rejects this leaf node";
@@ -58,8 +61,7 @@ record JwtChecks(Inspection inspection) {
 
     private static String remedy(JwtValidity jwt) {
         return switch (jwt.kind()) {
-            case OPERATOR ->
-                "Sign the JWT again with a later expiry, put it into the configuration, and restart the server.";
+            case OPERATOR -> "Sign the JWT again with a later expiry, put it into the configuration, and reload it.";
             case ACCOUNT ->
                 "Sign the JWT again with a later expiry. Then push it to the resolver, or put it into"
                         + " resolver_preload and reload the configuration.";

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jwt.AccountResolver;
 import dev.natsbroker.broker.jwt.ExpiringJwts;
 import dev.natsbroker.broker.jwt.OperatorMode;
 import dev.natsbroker.broker.jwt.TokenAuthenticator;
+import dev.natsbroker.broker.jwt.TrustedOperators;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.server.service.ControlLane;
 import dev.natsbroker.broker.server.service.Environment;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the rules that authenticate connections, and has the accounts of operator mode reloaded when they change. Thread-safe to read. */
@@ -89,10 +91,12 @@ public final class AuthService implements Service {
 
     /** What requests in the system account can change; {@code reload} is null if they cannot reload the configuration. */
     public Administration administration(@Nullable Runnable reload) {
+        Supplier<TrustedOperators> operators =
+                () -> operatorMode().orElseThrow().operators();
         return new Administration(
                 reload,
-                logins.registry(() -> inForce.options().authorization().operator(), disk, reloadAccounts),
-                () -> operatorMode().map(OperatorMode::trusted).orElse(List.of()));
+                logins.registry(() -> inForce.options().authorization().operator(), operators, disk, reloadAccounts),
+                operators);
     }
 
     private Optional<OperatorMode> operatorMode() {

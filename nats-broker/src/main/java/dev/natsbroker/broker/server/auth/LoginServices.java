@@ -17,6 +17,7 @@ import dev.natsbroker.broker.jwt.CalloutQueue;
 import dev.natsbroker.broker.jwt.CalloutServer;
 import dev.natsbroker.broker.jwt.ResolvedAccounts;
 import dev.natsbroker.broker.jwt.StoredAccounts;
+import dev.natsbroker.broker.jwt.TrustedOperators;
 import dev.natsbroker.broker.jwt.VerifiedTokens;
 import dev.natsbroker.broker.monitoring.LoadedCredentials;
 import dev.natsbroker.broker.monitoring.LoadedTls;
@@ -165,7 +166,11 @@ public record LoginServices(
      * @param renew reads some of them again
      */
     @Nullable
-    AccountRegistry registry(Supplier<OperatorOptions> inForce, Disk disk, Consumer<Collection<String>> renew) {
+    AccountRegistry registry(
+            Supplier<OperatorOptions> inForce,
+            Supplier<TrustedOperators> operators,
+            Disk disk,
+            Consumer<Collection<String>> renew) {
         OperatorOptions operator = inForce.get();
         ResolverOptions folder = operator.resolver();
         if (folder == null || operator.accountUrl() != null || operator.asksServers()) {
@@ -176,6 +181,7 @@ public record LoginServices(
                 folder,
                 operator.resolverLimits().accounts(),
                 () -> inForce.get().accounts(),
+                operators,
                 renew);
         if (resolver != null) {
             resolver.keepIn(kept);

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.server.auth;
 
+import static dev.natsbroker.broker.auth.CalloutSubjects.INBOXES;
+
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.jwt.ScatterGather;
@@ -30,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerRequests implements ServiceRequests, ScatterGather {
     private static final byte[] NO_ANSWER = {};
-    private static final String INBOXES = "$SYS._INBOX.";
     private static final byte[] SID = {'l'};
 
     private final RandomGenerator random;

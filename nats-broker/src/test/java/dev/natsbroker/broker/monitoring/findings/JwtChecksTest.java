@@ -83,11 +83,11 @@ class JwtChecksTest {
 
     @Test
     void shouldFindTheJwtOfTheOperatorUntilTheServerHasANewOne() {
-        try (CheckedServer server = start(conf(SOON, "", ""))) {
-            server.expectOne("warning: The JWT of operator operator expires in 20 days", "restart the server");
-        }
-        try (CheckedServer restarted = start(conf("", "", ""))) {
-            restarted.expect();
+        try (CheckedServer server = start(conf(SOON + ",'iat':" + CheckedServer.START.getEpochSecond(), "", ""))) {
+            server.expectOne("warning: The JWT of operator operator expires in 20 days", "reload it");
+
+            server.reload(conf("", "", ""));
+            server.expect();
         }
     }
 
