@@ -63,7 +63,8 @@ class LoginTableTest {
         if (service != null) {
             service.decide(request -> grant(request, change));
         }
-        server.reload(setup.conf(change));
+        // A callout is asked again only if something has changed that it is told.
+        server.reload(setup.conf(change) + (service == null || change == Change.NONE ? "" : "\nserver_tags: [ new ]"));
 
         // then
         for (Row row : rows) {

@@ -31,6 +31,7 @@ class VarzTest {
             "https_port",
             "auth_timeout",
             "max_control_line",
+            "max_connect_line",
             "max_payload",
             "max_pending",
             "cluster",
@@ -141,6 +142,7 @@ class VarzTest {
                     .contains("""
                               "auth_timeout": 2,
                               "max_control_line": 4096,
+                              "max_connect_line": 4096,
                               "max_payload": 1048576,
                               "max_pending": 67108864,
                               "cluster": {},
