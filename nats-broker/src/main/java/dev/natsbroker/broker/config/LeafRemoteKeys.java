@@ -68,9 +68,9 @@ final class LeafRemoteKeys {
     static final Option<Boolean> NO_RANDOMIZE =
             BLOCK.flag("no_randomize", "dont_randomize").doc("whether to try the URLs in their order");
     static final Option<Boolean> ISOLATE = BLOCK.flag("isolate_leafnode_interest", "isolate")
-            .doc("whether to withhold the interest of the server's other leaf nodes");
+            .doc("whether to withhold the interest and messages of the server's other leaf nodes");
     static final Option<Boolean> REQUEST_ISOLATION = BLOCK.flag("request_isolation")
-            .doc("whether to ask the hub to withhold the interest of its other leaf nodes");
+            .doc("whether to ask the hub to withhold the interest and messages of its other leaf nodes");
     static final Option<Boolean> IGNORE_DISCOVERED =
             BLOCK.flag("ignore_discovered_servers").doc("whether to ignore the servers that the hub advertises");
     private static final Option<Boolean> DISABLED =
