@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.MappingOptions;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +100,15 @@ public record ClaimsCheck(TrustedOperators operators, BrokerOptions options, lon
         require(
                 !options.authorization().operator().accounts().containsKey(account),
                 "resolver_preload would bring " + account + " back: remove it there and reload first");
+    }
+
+    /** The account of an update; empty if the update cannot be parsed. */
+    public static Optional<String> accountOf(String text) {
+        try {
+            return Optional.of(Token.read(text, Token.Kind.ACCOUNT).subject());
+        } catch (InvalidTokenException e) {
+            return Optional.empty();
+        }
     }
 
     /** The issuer of a delete request; empty if the request cannot be parsed. */

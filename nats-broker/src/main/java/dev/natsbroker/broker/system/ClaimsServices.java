@@ -50,7 +50,7 @@ record ClaimsServices(
         } catch (InvalidClaimsException e) {
             return failure(e.account(), "jwt validation failed - " + e.getMessage());
         } catch (IllegalArgumentException e) {
-            String shown = account == null ? NO_ACCOUNT : account;
+            String shown = account == null ? ClaimsCheck.accountOf(text).orElse(NO_ACCOUNT) : account;
             return failure(shown, "jwt update resulted in error - " + e.getMessage());
         }
     }

@@ -147,6 +147,16 @@ class AccountOrderTest {
     }
 
     @Test
+    void shouldNameTheAccountOfARefusedPush() {
+        start("type: full", ACCOUNT);
+
+        JsonNode answer =
+                operated.system().ask("$SYS.REQ.CLAIMS.UPDATE", jwt(-1, "")).json();
+
+        assertThat(answer.at("/error/account").asString()).isEqualTo(KEY);
+    }
+
+    @Test
     void shouldReplaceALaterJwtThatNoTrustedOperatorHasSigned() throws IOException {
         Files.writeString(folder.resolve(KEY + ".jwt"), Tokens.account(STRANGER, ACCOUNT, "", ""));
         startFull();
