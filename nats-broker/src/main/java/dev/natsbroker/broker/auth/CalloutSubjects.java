@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The subjects of an auth callout, and who may use them in its account. A request has a client's password, and the first response counts, so
@@ -33,6 +34,7 @@ public final class CalloutSubjects {
     /** Whether a valid filter matches any of these subjects, and the user is {@linkplain #restrict excluded} from them. */
     public static boolean wouldReveal(String filter, Permissions user) {
         return user.options().subscribe().deny().containsAll(ALL)
-                && ALL.stream().anyMatch(subject -> Subjects.collides(subject, filter));
+                && Stream.of(REQUESTS, INBOXES + '*', INBOXES + "*.*") // nobody can guess the tokens of an inbox
+                        .anyMatch(subject -> Subjects.covers(filter, subject));
     }
 }

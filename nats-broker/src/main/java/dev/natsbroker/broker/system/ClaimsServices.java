@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ record ClaimsServices(
             case "LOOKUP" ->
                 List.of(accounts.tokenOf(account == null ? "" : account).getBytes(StandardCharsets.UTF_8));
             case "DELETE" -> List.of(delete(text));
-            default -> Arrays.equals(body, accounts.digest()) ? List.of(new byte[0]) : pack();
+            default -> Arrays.equals(body, accounts.digest()) ? List.of(new byte[0]) : pack(body.length > 0);
         };
     }
 
@@ -78,14 +79,18 @@ record ClaimsServices(
         return new ClaimsCheck(operators.get(), view.options(), view.now().getEpochSecond());
     }
 
-    /** All JWTs and deletions, each prefixed with its account, followed by an empty message. */
-    private List<byte[]> pack() {
+    /**
+     * All JWTs and deletions, each prefixed with its account, followed by an empty message.
+     *
+     * @param isForServer whether the request has a digest; {@code nsc pull} sends none, and would report each deletion as an error
+     */
+    private List<byte[]> pack(boolean isForServer) {
         List<byte[]> messages = new ArrayList<>();
         accounts.all()
                 .forEach((account, token) -> messages.add((account + '|' + token).getBytes(StandardCharsets.UTF_8)));
-        accounts.deletions()
-                .forEach((account, request) ->
-                        messages.add((ClaimsSync.DELETED + account + '|' + request).getBytes(StandardCharsets.UTF_8)));
+        Map<String, String> deletions = isForServer ? accounts.deletions() : Map.of();
+        deletions.forEach((account, request) ->
+                messages.add((ClaimsSync.DELETED + account + '|' + request).getBytes(StandardCharsets.UTF_8)));
         messages.add(new byte[0]);
         return messages;
     }

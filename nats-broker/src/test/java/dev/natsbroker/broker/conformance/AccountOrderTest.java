@@ -244,6 +244,17 @@ class AccountOrderTest {
     }
 
     @Test
+    void shouldGiveNscPullOnlyAccounts() {
+        startFull();
+        delete(deletion(20));
+
+        int answers = operated.system().request("$SYS.REQ.CLAIMS.PACK", "");
+
+        assertThat(operated.system().next(answers).payload()).startsWith(SYSTEM.publicKey());
+        assertThat(operated.system().next(answers).payload()).isEmpty();
+    }
+
+    @Test
     void shouldTakeOnlyAValidDeletionFromOtherServersAndPassItOn() {
         startFull();
         push(jwt(10, ""));

@@ -130,7 +130,7 @@ class CalloutSecrecyTest {
         String spy = "{'name':'S','no_ack':true,'storage':'memory','subjects':['" + subject + "']}";
 
         assertThat(user.api("STREAM.CREATE.S", spy)).contains("auth callout", "auth_users");
-        user.stream("S", "'no_ack':true,'storage':'memory','subjects':['orders.>','$SYS.ACCOUNT.>']");
+        user.stream("S", "'no_ack':true,'storage':'memory','subjects':['*.*.created','$SYS.ACCOUNT.*.CONNECT']");
         assertThat(user.api("STREAM.UPDATE.S", spy)).contains("auth callout");
 
         assertThat(as("auth").api("STREAM.UPDATE.S", spy)).doesNotContain("error");
