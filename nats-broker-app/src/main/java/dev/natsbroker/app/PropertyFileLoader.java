@@ -1,5 +1,6 @@
 package dev.natsbroker.app;
 
+import dev.natsbroker.autoconfigure.binding.Placeholders;
 import dev.natsbroker.broker.runtime.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
@@ -28,9 +30,13 @@ abstract class PropertyFileLoader implements PropertySourceLoader, Ordered {
     static final class Receipt extends MapPropertySource {
         final boolean isBlank;
 
-        Receipt(String name, boolean isBlank) {
+        /** The names that the file refers to, also in the documents of inactive profiles. */
+        final Set<String> placeholders;
+
+        Receipt(String name, boolean isBlank, List<PropertySource<?>> documents) {
             super(name + " (receipt)", Map.of());
             this.isBlank = isBlank;
+            this.placeholders = Placeholders.in(documents);
         }
     }
 
@@ -49,14 +55,14 @@ abstract class PropertyFileLoader implements PropertySourceLoader, Ordered {
         List<PropertySource<?>> sources = new ArrayList<>();
         if (file.endsWith(".xml") && bytes.length > 0) { // it declares its own encoding
             sources.addAll(new PropertiesPropertySourceLoader().load(name, resource, encoding));
-            sources.add(new Receipt(name, false));
+            sources.add(new Receipt(name, false, sources));
             return sources;
         }
         String text = encoding == null ? decode(file, SavedText.toUtf8(bytes)) : new String(bytes, encoding);
         if (!text.isBlank()) {
             sources.addAll(parse(name, new Text(file, text)));
         }
-        sources.add(new Receipt(name, text.isBlank()));
+        sources.add(new Receipt(name, text.isBlank(), sources));
         return sources;
     }
 

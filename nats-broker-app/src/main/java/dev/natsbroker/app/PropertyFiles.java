@@ -2,6 +2,7 @@ package dev.natsbroker.app;
 
 import dev.natsbroker.autoconfigure.binding.Placeholders;
 import dev.natsbroker.broker.config.conf.ConfigSources;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataEnvironmentUpdateListener;
 import org.springframework.boot.context.config.ConfigDataLocation;
@@ -28,6 +30,7 @@ import org.springframework.boot.origin.TextResourceOrigin;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.Resource;
+import org.springframework.util.StringUtils;
 
 /**
  * The files that Spring has read, and why. Spring skips a missing file without a word, so only these reasons tell whether the configuration
@@ -47,7 +50,8 @@ final class PropertyFiles implements ConfigDataEnvironmentUpdateListener {
     private final Set<Path> withText = new HashSet<>();
     private final Set<Path> blank = new HashSet<>();
     private final Set<String> profiles = new HashSet<>();
-    private final Set<ConfigDataLocation> imports = new HashSet<>();
+    private final Set<String> imports = new HashSet<>();
+    private final Set<String> ofAllProfiles = new HashSet<>();
     private Set<ConfigurationPropertyName> placeholders = Set.of();
 
     @Override
@@ -65,6 +69,7 @@ final class PropertyFiles implements ConfigDataEnvironmentUpdateListener {
             Path file = pathOf(standard.getResource());
             if (source instanceof PropertyFileLoader.Receipt receipt) {
                 (receipt.isBlank ? blank : withText).add(file);
+                ofAllProfiles.addAll(receipt.placeholders);
             } else {
                 withProperties.add(new Read(file, location, standard.getProfile(), null));
             }
@@ -101,18 +106,28 @@ final class PropertyFiles implements ConfigDataEnvironmentUpdateListener {
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             new Binder(List.of(source), new PropertySourcesPlaceholdersResolver(environment))
                     .bind("spring.config.import", Bindable.listOf(ConfigDataLocation.class))
-                    .ifBound(imports::addAll);
+                    .ifBound(locations -> locations.forEach(location -> imports.addAll(placesOf(location))));
         }
         placeholders = Placeholders.in(environment.getPropertySources()).stream()
                 .map(name -> ConfigurationPropertyName.adapt(name, '.'))
                 .collect(Collectors.toSet());
     }
 
+    /** What a location names, however it is spelled. */
+    private static List<String> placesOf(ConfigDataLocation location) {
+        return Stream.of(location.split())
+                .map(each -> each.getValue().replaceFirst("^(file:(//)?|configtree:)", ""))
+                .map(path -> StringUtils.cleanPath(new File(path).getAbsolutePath()))
+                .toList();
+    }
+
     /** These files, with those of an earlier reading that should be here, and are not. */
     ConfigSources since(PropertyFiles earlier) {
         Set<Path> empty = new HashSet<>(blank);
         for (Read read : earlier.withProperties) {
-            boolean isStillImported = imports.contains(read.location) || !earlier.imports.contains(read.location);
+            boolean isStillImported = read.location == null
+                    || placesOf(read.location).stream()
+                            .anyMatch(place -> imports.contains(place) || !earlier.imports.contains(place));
             boolean isStillActive = read.profile == null || profiles.contains(read.profile);
             if (isStillImported && isStillActive && isUsed(read) && !withText.contains(read.file)) {
                 empty.add(read.file);
@@ -120,7 +135,7 @@ final class PropertyFiles implements ConfigDataEnvironmentUpdateListener {
         }
         Set<Path> supplying =
                 withProperties.stream().filter(this::isUsed).map(Read::file).collect(Collectors.toSet());
-        return new ConfigSources(supplying, empty, Set.of());
+        return new ConfigSources(supplying, empty, ofAllProfiles);
     }
 
     /** A config tree can have files that are not for this server. */

@@ -156,6 +156,13 @@ class LoginSourcesTest {
                 write(file, text);
                 assertThat(reload(server)).contains(RELOADED);
             }
+
+            Files.delete(folder.resolve("imported.yml"));
+            write(
+                    "application.yml",
+                    Files.readString(folder.resolve("application.yml"))
+                            .replace("optional:imported", "optional:file:./imported"));
+            assertThat(reload(server)).contains("[ERR]", "imported.yml is missing or empty");
         }
     }
 
@@ -168,20 +175,23 @@ class LoginSourcesTest {
         write("application.yml", """
                 debug: false
                 host: harbour
-                ping: &ping {max: 5}
+                ping: &ping {max: 5, interval: 1m}
                 shop.port: 1
                 spring.config.import: configtree:tree/
                 nats:
                   zone: north
                   broker:
                     config-file: named.conf
-                    ping: *ping
+                    ping: {<<: *ping, interval: 2m}
                     server-name: ${host}-${nats.zone}-${NATS_BROKER_INDEX}
+                ---
+                spring.config.activate.on-profile: other
+                nats.broker.server-name: ${NATS_BROKER_OTHER}
                 """);
         String variables = "NATS_BROKER_SECRET=secret NATS_BROKER_CLIENTS=9 NATS_BROKER_INDEX=1 NATS_URL=x PORT=1"
                 + " NATS_PORT=tcp://10.0.0.4:4222 NATS_SERVICE_HOST=10.0.0.4 NATS_BROKER_PORT=tcp://10.0.0.5:4222"
                 + " NATS_BROKER_HEADLESS_SERVICE_PORT=4222 NATS_BROKER_HEADLESS_PORT_4222_TCP_PROTO=tcp"
-                + " NATS_BROKER_NAME=/shop/nats-broker";
+                + " NATS_BROKER_OTHER=x NATS_BROKER_NAME=/shop/nats-broker";
         try (ChildServer server = start(variables, "-c nats.conf")) {
             assertThat(ChildServer.infoAt(server.awaitReady())).contains("harbour-north-1", "\"auth_required\":true");
 
@@ -195,6 +205,9 @@ class LoginSourcesTest {
     @CsvSource(delimiter = '|', textBlock = """
             nats.authorization.token: s3cret         |                                 | | nats.broker.authorization.token
             authorization.users: [{user: s3cret}]    |                                 | | nats.broker.authorization.users[0].user
+            nats-broker.authorization.token: s3cret  |                                 | | nats.broker.authorization.token
+            nat.broker.authorization.token: s3cret   |                                 | | nats.broker.authorization.token
+            spring.nats.broker.authorization.user: a |                                 | | nats.broker.authorization.user
             broker.authorization.token: s3cret       |                                 | | nats.broker.authorization.token
             nats:~\u00A0\u00A0broker.token: s3cret   |                                 | | U+00A0
                                                      | NATS_BROKER_AUTH_TOKEN=s3cret   | | NATS_BROKER_AUTHORIZATION_TOKEN

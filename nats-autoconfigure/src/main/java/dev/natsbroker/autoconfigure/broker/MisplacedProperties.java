@@ -2,7 +2,13 @@ package dev.natsbroker.autoconfigure.broker;
 
 import dev.natsbroker.autoconfigure.binding.Placeholders;
 import dev.natsbroker.autoconfigure.binding.WrittenProperty;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -25,6 +31,8 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 public final class MisplacedProperties {
     /** Spring Boot's own, although {@code nats.conf} has them too. */
     private static final Set<String> OF_SPRING = Set.of("debug", "trace");
+
+    private static final Set<String> LOGINS = Set.of("authorization", "accounts");
 
     private MisplacedProperties() {}
 
@@ -51,7 +59,7 @@ public final class MisplacedProperties {
         }
         String first = name.getElement(0, Form.UNIFORM);
         boolean hasPrefix = name.getNumberOfElements() > 1 && (first.equals("nats") || first.equals("broker"));
-        int prefix = prefixOf(name, hasPrefix);
+        int prefix = prefixOfLogin(name).orElseGet(() -> prefixOf(name, hasPrefix));
         boolean isOption =
                 !OF_SPRING.contains(property.name()) && KnownProperties.ALL.hasValue(asProperty(name.subName(prefix)));
         // A config tree also holds files that are read by their paths, such as "operator" and "nats.conf".
@@ -61,6 +69,14 @@ public final class MisplacedProperties {
         if (isMisplaced && !isUsed(property, sources)) {
             throw RefusedNames.unknown(property, prefix);
         }
+    }
+
+    /** A login below any other prefix, as in {@code nats-broker.authorization.token}. */
+    private static OptionalInt prefixOfLogin(ConfigurationPropertyName name) {
+        return IntStream.range(1, name.getNumberOfElements() - 1)
+                .filter(i -> LOGINS.contains(name.getElement(i, Form.UNIFORM)))
+                .filter(i -> KnownProperties.ALL.hasValue(asProperty(name.subName(i))))
+                .findFirst();
     }
 
     /** In {@code nats.brokr.port}, two elements stand for the prefix, and in {@code nats.port} one. */
@@ -81,13 +97,17 @@ public final class MisplacedProperties {
         return Placeholders.in(sources).stream().anyMatch(property::isNamedBy) || hasAlias(property);
     }
 
-    /** An alias of YAML has the origin of its anchor. */
+    /** An alias of YAML has the origin of its anchor. One key of a block suffices, because a merge can override the others. */
     private static boolean hasAlias(WrittenProperty property) {
         EnumerablePropertySource<?> source = (EnumerablePropertySource<?>) property.source();
-        Origin origin = OriginLookup.getOrigin(source, property.name());
-        return origin != null
-                && Stream.of(source.getPropertyNames())
-                        .anyMatch(other ->
-                                !other.equals(property.name()) && origin.equals(OriginLookup.getOrigin(source, other)));
+        String block = property.name().substring(0, property.name().lastIndexOf('.') + 1);
+        Map<Boolean, List<Origin>> isInBlock = Stream.of(source.getPropertyNames())
+                .collect(Collectors.partitioningBy(
+                        name -> block.isEmpty()
+                                ? name.equals(property.name())
+                                : name.startsWith(block) && name.indexOf('.', block.length()) < 0,
+                        Collectors.flatMapping(
+                                name -> Stream.ofNullable(OriginLookup.getOrigin(source, name)), Collectors.toList())));
+        return !Collections.disjoint(isInBlock.getOrDefault(true, List.of()), isInBlock.getOrDefault(false, List.of()));
     }
 }
