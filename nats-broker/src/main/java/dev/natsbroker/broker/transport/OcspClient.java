@@ -20,11 +20,13 @@ final class OcspClient {
      */
     CompletableFuture<byte[]> ask(URI responder, IssuedCertificate about, Duration timeout) {
         return http.post(responder, "application/ocsp-request", about.request(), timeout)
-                .thenApplyAsync(response -> {
-                    if (response.status() != OK) {
-                        throw new CompletionException(new IOException("HTTP status " + response.status()));
-                    }
-                    return response.body();
-                });
+                .thenApplyAsync(
+                        response -> {
+                            if (response.status() != OK) {
+                                throw new CompletionException(new IOException("HTTP status " + response.status()));
+                            }
+                            return response.body();
+                        },
+                        OcspThreads.SHARED);
     }
 }

@@ -51,15 +51,18 @@ final class RevocationCheck {
      * @param sent the certificates that the client has sent, its own first
      */
     CompletableFuture<String> problemOf(List<X509Certificate> sent, RevocationWatcher watcher) {
-        return CompletableFuture.supplyAsync(() -> links(sent)).thenCompose(links -> {
-            CompletableFuture<String> problem = CompletableFuture.completedFuture(NO_PROBLEM);
-            for (IssuedCertificate link : links) {
-                Consumer<String> onInvalid = status -> watcher.linkInvalid(sent.get(0), link.certificate(), status);
-                problem = problem.thenCompose(found ->
-                        found.isEmpty() ? problemOf(link, onInvalid) : CompletableFuture.completedFuture(found));
-            }
-            return problem;
-        });
+        return CompletableFuture.supplyAsync(() -> links(sent), OcspThreads.SHARED)
+                .thenCompose(links -> {
+                    CompletableFuture<String> problem = CompletableFuture.completedFuture(NO_PROBLEM);
+                    for (IssuedCertificate link : links) {
+                        Consumer<String> onInvalid =
+                                status -> watcher.linkInvalid(sent.get(0), link.certificate(), status);
+                        problem = problem.thenCompose(found -> found.isEmpty()
+                                ? problemOf(link, onInvalid)
+                                : CompletableFuture.completedFuture(found));
+                    }
+                    return problem;
+                });
     }
 
     private List<IssuedCertificate> links(List<X509Certificate> sent) {
@@ -81,9 +84,11 @@ final class RevocationCheck {
         }
         return responders
                 .ask(responder, link, options.responderTimeout())
-                .handleAsync((answer, failure) -> answer == null
-                        ? unanswered(link, known, String.valueOf(failure))
-                        : answered(link, answer, onInvalid));
+                .handleAsync(
+                        (answer, failure) -> answer == null
+                                ? unanswered(link, known, String.valueOf(failure))
+                                : answered(link, answer, onInvalid),
+                        OcspThreads.SHARED);
     }
 
     private boolean isCurrent(OcspResponse response) {

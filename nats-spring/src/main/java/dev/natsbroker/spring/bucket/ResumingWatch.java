@@ -338,7 +338,7 @@ public abstract class ResumingWatch implements AutoCloseable {
             if (type == Events.RECONNECTED) {
                 resumeLater(connection);
             } else if (type == Events.CLOSED && !closed) {
-                whenConnected().thenAcceptAsync(ResumingWatch.this::resume);
+                whenConnected().thenAccept(ResumingWatch.this::resumeLater);
             }
         }
     }
