@@ -6,14 +6,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** A scheduler in real time. */
 record SystemScheduler(Executor threads) implements NatsScheduler {
     static final NatsScheduler DEFAULT = new SystemScheduler(daemonThreads());
 
     private static Executor daemonThreads() {
-        CustomizableThreadFactory factory = new CustomizableThreadFactory("nats-client-");
+        FreshThreads factory = new FreshThreads("nats-client-");
         factory.setDaemon(true);
         return Executors.newCachedThreadPool(factory);
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.FreshVirtualThreads;
 import dev.natsbroker.spring.annotation.EnableNats;
 import dev.natsbroker.spring.annotation.ListenerTypes;
 import dev.natsbroker.spring.config.JetStreamListenerDefaults;
@@ -86,7 +87,7 @@ class NatsListenersConfiguration {
         }
         applyJetStream(properties, Binder.get(environment), topology, factory.getJetStream());
         if (Threading.VIRTUAL.isActive(environment)) {
-            VirtualThreadTaskExecutor executor = new VirtualThreadTaskExecutor("nats-listener-");
+            VirtualThreadTaskExecutor executor = new FreshVirtualThreads("nats-listener-");
             factory.setExecutor(executor);
             factory.getJetStream().setExecutor(executor);
         }

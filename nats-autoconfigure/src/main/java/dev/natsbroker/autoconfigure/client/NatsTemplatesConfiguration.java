@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.FreshVirtualThreads;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -18,7 +19,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
-import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /** Configuration for converters and templates. Lazy, because an application that only has listeners needs no templates. */
 @Configuration(proxyBeanMethods = false)
@@ -37,9 +37,7 @@ class NatsTemplatesConfiguration {
                 registry.getIfUnique(() -> ObservationRegistry.NOOP),
                 convention.getIfUnique(),
                 properties.getObservation().sampling(),
-                Threading.VIRTUAL.isActive(environment)
-                        ? new VirtualThreadTaskExecutor("nats-reply-")
-                        : new ReplyThreads());
+                Threading.VIRTUAL.isActive(environment) ? new FreshVirtualThreads("nats-reply-") : new ReplyThreads());
     }
 
     @Bean

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
 import org.springframework.beans.factory.BeanFactory;
@@ -37,6 +39,8 @@ import org.springframework.security.core.context.SecurityContextHolder;
 class ListenerThreadContextTest {
     @RegisterExtension
     static final ClientFixture NATS = new ClientFixture();
+
+    private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
 
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final ApplicationContextRunner application = NATS.contextRunner()
@@ -52,6 +56,7 @@ class ListenerThreadContextTest {
 
     @AfterEach
     void resetStrategy() {
+        TENANT.remove();
         SecurityContextHolder.clearContext();
         SecurityContextHolder.setStrategyName(SecurityContextHolder.MODE_THREADLOCAL);
     }
@@ -64,15 +69,44 @@ class ListenerThreadContextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"core", "stream", "batch", "bucket"})
-    void shouldRestoreWhatTheThreadHasInherited(String kind) {
+    @CsvSource({"core,false", "stream,false", "batch,false", "bucket,false", "core,true", "stream,true", "bucket,true"})
+    void shouldInheritNothingFromWhoeverStartsAListener(String kind, boolean isVirtual) {
         SecurityContextHolder.setStrategyName(SecurityContextHolder.MODE_INHERITABLETHREADLOCAL);
         logIn("system");
 
-        application.run(context ->
-                assertThat(List.of(call(context, kind), call(context, kind))).containsOnly("[system]"));
+        application
+                .withPropertyValues("spring.threads.virtual.enabled=" + isVirtual)
+                .run(context -> assertThat(List.of(call(context, kind), call(context, kind)))
+                        .containsOnly("[]"));
 
         assertThat(user()).isEqualTo("system");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldGiveCallbacksAndWorkersNoInheritedValueButTheClassLoader(boolean isVirtual) {
+        ClassLoader classes = new ClassLoader(getClass().getClassLoader()) {};
+        TENANT.set("first");
+
+        application
+                .withClassLoader(classes)
+                .withPropertyValues("spring.threads.virtual.enabled=" + isVirtual)
+                .run(context -> {
+                    Thread caller = Thread.currentThread();
+                    JetStreamOperations jetStream = context.getBean(JetStreamOperations.class);
+                    Supplier<String> seen = () -> caller.equals(Thread.currentThread()) ? "caller" : "" + TENANT.get();
+
+                    assertThat(await().pollInSameThread()
+                                    .until(
+                                            () -> jetStream
+                                                    .publishAsync("other", "a")
+                                                    .thenApply(ack -> seen.get())
+                                                    .join(),
+                                            text -> !text.equals("caller")))
+                            .isEqualTo("null");
+                    assertThat(call(context, "stream")).isEqualTo("[]");
+                    assertThat(context.getBean(Listeners.class).loaders()).containsOnly(classes);
+                });
     }
 
     @Test
@@ -123,7 +157,8 @@ class ListenerThreadContextTest {
 
     /** Returns what the thread had. */
     private static String replaceContext() {
-        String found = Stream.<@Nullable Object>of(user(), MDC.get("user"), LocaleContextHolder.getLocaleContext())
+        String found = Stream.<@Nullable Object>of(
+                        user(), TENANT.get(), MDC.get("user"), LocaleContextHolder.getLocaleContext())
                 .filter(Objects::nonNull)
                 .toList()
                 .toString();
@@ -142,7 +177,18 @@ class ListenerThreadContextTest {
         return authentication == null ? null : authentication.getName();
     }
 
-    record Listeners(Calls calls) {
+    static class Listeners {
+        private final List<ClassLoader> loaders = new CopyOnWriteArrayList<>();
+        private final Calls calls;
+
+        Listeners(Calls calls) {
+            this.calls = calls;
+        }
+
+        List<ClassLoader> loaders() {
+            return loaders;
+        }
+
         @Subscribe("core")
         void core(String text) {
             handle(text);
@@ -164,6 +210,7 @@ class ListenerThreadContextTest {
         }
 
         private void handle(String text) {
+            loaders.add(Thread.currentThread().getContextClassLoader());
             calls.add(text + replaceContext());
         }
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.debezium;
 
+import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.debezium.SourceRunner.Role;
 import dev.natsbroker.spring.debezium.SourceWatch.Report;
 import dev.natsbroker.spring.debezium.resync.TableStore;
@@ -15,7 +16,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** One source in one instance of an application: its runner and its watch. It can be started again after a stop. Thread-safe. */
 final class ChangeSource {
@@ -35,7 +35,7 @@ final class ChangeSource {
 
     @SuppressWarnings("FutureReturnValueIgnored") // a look does not fail
     void start() {
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("nats-source-" + source.name() + "-watch-");
+        FreshThreads threads = new FreshThreads("nats-source-" + source.name() + "-watch-");
         threads.setDaemon(true);
         ScheduledExecutorService watching = Executors.newSingleThreadScheduledExecutor(threads);
         watching.scheduleWithFixedDelay(watch::look, 0, source.watchPeriod().toMillis(), TimeUnit.MILLISECONDS);

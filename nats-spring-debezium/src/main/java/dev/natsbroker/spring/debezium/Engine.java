@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.debezium;
 
+import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.NatsException;
 import io.debezium.embedded.Connect;
 import io.debezium.engine.DebeziumEngine;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** One run of Debezium's engine, which cannot be started again. */
 final class Engine {
@@ -69,7 +69,7 @@ final class Engine {
      * @throws NatsException if it has failed
      */
     void runWhile(BooleanSupplier isWanted, Companion companion) throws InterruptedException {
-        new CustomizableThreadFactory("nats-source-" + source + "-engine-")
+        new FreshThreads("nats-source-" + source + "-engine-")
                 .newThread(this::run)
                 .start();
         boolean isBusy = false;

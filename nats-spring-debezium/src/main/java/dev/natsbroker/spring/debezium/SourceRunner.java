@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.debezium;
 
+import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.debezium.resync.Markers;
 import dev.natsbroker.spring.lock.NatsLock;
@@ -17,7 +18,6 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.BackOffExecution;
 import org.springframework.util.backoff.ExponentialBackOff;
@@ -63,7 +63,7 @@ final class SourceRunner implements Runnable {
         this.lock = source.locks().obtain("source." + source.name());
         this.published = published;
         this.onChange = onChange;
-        this.thread = new CustomizableThreadFactory("nats-source-" + source.name() + "-").newThread(this);
+        this.thread = new FreshThreads("nats-source-" + source.name() + "-").newThread(this);
     }
 
     void start() {

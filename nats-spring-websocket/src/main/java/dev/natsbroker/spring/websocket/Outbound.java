@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.websocket;
 
+import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import io.nats.client.Connection;
 import java.time.Duration;
@@ -9,7 +10,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Publishes this instance's messages in order, in parts that the server accepts. It has a thread of its own, because the client library
@@ -35,7 +35,7 @@ final class Outbound {
     }
 
     void start() {
-        thread = Executors.newSingleThreadExecutor(new CustomizableThreadFactory("nats-stomp-publish-"));
+        thread = Executors.newSingleThreadExecutor(new FreshThreads("nats-stomp-publish-"));
     }
 
     /** Never blocks and never throws; a message that cannot be published is counted. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.websocket;
 
+import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -58,7 +58,7 @@ final class StompBridge implements SmartLifecycle, SmartInitializingSingleton {
     @Override
     public void start() {
         ScheduledExecutorService thread =
-                Executors.newSingleThreadScheduledExecutor(new CustomizableThreadFactory("nats-stomp-control-"));
+                Executors.newSingleThreadScheduledExecutor(new FreshThreads("nats-stomp-control-"));
         control = thread;
         link.start(this::receive, () -> execute(this::check));
         // Browsers connect only after the first check has subscribed.

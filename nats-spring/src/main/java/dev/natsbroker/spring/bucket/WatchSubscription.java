@@ -74,6 +74,7 @@ final class WatchSubscription {
     private Dispatcher subscribeOnOwnThread() {
         Dispatcher own = connection.createDispatcher(message -> {
             started.await();
+            ThreadContext.dropInherited();
             flow.arrived(message);
             onMessage(message);
         });

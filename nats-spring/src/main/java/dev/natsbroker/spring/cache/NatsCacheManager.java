@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.cache;
 
+import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.bucket.KeyTokens;
 import dev.natsbroker.spring.kv.KeyValueOperations;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
@@ -28,7 +29,7 @@ public final class NatsCacheManager extends AbstractCacheManager implements Envi
     private final PayloadConverters converters;
     private final NatsCacheConfiguration defaults;
     private final Map<String, NatsCacheConfiguration> configured;
-    private Executor executor = new SimpleAsyncTaskExecutor("nats-cache-");
+    private Executor executor = new SimpleAsyncTaskExecutor(new FreshThreads("nats-cache-"));
     private Duration loadWait = LOAD_WAIT;
     private boolean dynamic = true;
     private @Nullable String applicationName;

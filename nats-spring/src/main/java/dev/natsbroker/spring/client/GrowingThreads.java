@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client;
 
+import dev.natsbroker.spring.FreshThreads;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -120,7 +121,7 @@ public final class GrowingThreads implements Executor {
 
     private static void run(Runnable task) {
         try {
-            ThreadContext.EMPTY.restore(); // also drops what the thread has inherited
+            ThreadContext.EMPTY.restore();
             task.run();
         } catch (RuntimeException | Error e) {
             log.error("A callback failed", e);
@@ -170,7 +171,8 @@ public final class GrowingThreads implements Executor {
         void start(Runnable worker) {
             if (!idle.offer(worker)) {
                 // These are the default for an executor that the application can give to a template.
-                Thread thread = new Thread(() -> serve(worker), "nats-reply-" + created.incrementAndGet());
+                Thread thread = FreshThreads.unstarted(
+                        Thread.ofPlatform().name("nats-reply-" + created.incrementAndGet()), () -> serve(worker));
                 thread.setDaemon(true);
                 thread.start();
             }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client;
 
+import dev.natsbroker.spring.FreshThreads;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import io.nats.client.ForceReconnectOptions;
@@ -124,7 +125,7 @@ public final class ReaderWatch extends AbstractExecutorService {
 
     /** Reconnecting blocks, and keeps the JVM alive as the reader did. */
     private void startThread(Runnable work) {
-        Thread thread = new Thread(work, "nats-reconnect-" + name);
+        Thread thread = FreshThreads.unstarted(Thread.ofPlatform().name("nats-reconnect-" + name), work);
         thread.setDaemon(false);
         thread.start();
     }

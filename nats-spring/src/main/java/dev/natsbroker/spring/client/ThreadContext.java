@@ -34,7 +34,7 @@ public final class ThreadContext {
         this.locale = locale;
     }
 
-    /** What the current thread has inherited, or got from its executor. For a task that handles many messages. */
+    /** What the current thread has got from the application's executor. For a task that handles many messages. */
     public static ThreadContext capture() {
         Object authentication = SPRING_SECURITY ? Security.current() : null;
         Map<String, String> mdc = Objects.requireNonNullElse(MDC.getCopyOfContextMap(), Map.of());
@@ -56,6 +56,14 @@ public final class ThreadContext {
         ThreadContext found = capture();
         IS_EMPTY.set(found == EMPTY);
         return found;
+    }
+
+    /** Empties the context of a thread of jnats, which inherits that of whoever has subscribed. Only the first call on a thread costs anything. */
+    public static void dropInherited() {
+        if (!IS_EMPTY.get()) {
+            EMPTY.restore();
+            IS_EMPTY.set(true);
+        }
     }
 
     /** Gives the current thread this context, whatever it has now. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.client.ClientOptions;
 import dev.natsbroker.spring.client.ReaderWatch;
 import dev.natsbroker.spring.client.SocketCheck;
@@ -65,7 +66,8 @@ final class Connector {
 
     /** Keeps the JVM alive, as the connection will later, so that an application with only listeners waits for its server. */
     void startInBackground() {
-        Thread thread = new Thread(this::connectUntilCancelled, "nats-connect-" + name);
+        Thread thread =
+                FreshThreads.unstarted(Thread.ofPlatform().name("nats-connect-" + name), this::connectUntilCancelled);
         thread.setDaemon(false);
         thread.start();
     }

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
@@ -85,6 +86,7 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
         subscription = opened;
         RequestBacklog waiting = backlog;
         opened.open((message, pattern) -> {
+            ThreadContext.dropInherited();
             opened.checkDropped();
             Supplier<@Nullable CompletionStage<?>> work = () -> processor.process(connection, message, pattern);
             Consumer<RejectedExecutionException> rejected =

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.NatsClock;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -13,7 +14,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Limits the number of messages that a listener processes concurrently, and assigns them to threads. The receiving thread blocks until a slot
@@ -58,7 +58,7 @@ final class HandlerSlots {
     /** Starts a run with all slots free, regardless of earlier runs. Called under the container's lock. */
     void open() {
         if (configured == null && concurrency > 1) {
-            CustomizableThreadFactory threads = new CustomizableThreadFactory("nats-" + id + "-");
+            FreshThreads threads = new FreshThreads("nats-" + id + "-");
             threads.setDaemon(true);
             own = Executors.newFixedThreadPool(concurrency, threads);
         }

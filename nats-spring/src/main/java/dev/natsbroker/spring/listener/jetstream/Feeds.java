@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.client.producer.Producers;
@@ -29,7 +30,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /**
  * The consumers of one run of a listener: one, or one for each partition. It begins with a feed for the stream's own name, and replaces its feeds whenever
@@ -51,7 +51,7 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
     private final Runnable onOpened;
 
     /** The listener's executor need not have a thread for each partition, and one that cannot be reached must not keep the others waiting. */
-    private final SimpleAsyncTaskExecutor setUp;
+    private final FreshThreads setUp;
 
     private final ReentrantLock lock = new ReentrantLock();
     private volatile List<ConsumerFeed> all;
@@ -86,7 +86,7 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
                 settings.id(), parts.consumer().stream(), this, server, Producers.routesOf(connection), parts.clock());
         this.shares = new PullShares(capacity);
         this.onOpened = onOpened;
-        this.setUp = new SimpleAsyncTaskExecutor("nats-js-" + parts.settings().id() + "-setup-");
+        this.setUp = new FreshThreads("nats-js-" + parts.settings().id() + "-setup-");
         this.all = List.of(new ConsumerFeed(shared, null));
     }
 
@@ -125,8 +125,7 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
     }
 
     private Map<ConsumerFeed, RuntimeException> openTogether(List<ConsumerFeed> feeds) {
-        ExecutorService threads =
-                Executors.newFixedThreadPool(Math.min(feeds.size(), OPENED_AT_A_TIME), setUp::createThread);
+        ExecutorService threads = Executors.newFixedThreadPool(Math.min(feeds.size(), OPENED_AT_A_TIME), setUp);
         try {
             Map<ConsumerFeed, RuntimeException> failures = new ConcurrentHashMap<>();
             CompletableFuture.allOf(feeds.stream()
@@ -247,7 +246,13 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
         ReadOrder order = new ReadOrder(partitioning, server, progress());
         return finder.partsOf(partitioning).stream()
                 .map(number -> new ConsumerFeed(
-                        shared, new ConsumerFeed.Partition(partitioning, number, order, shares, setUp)))
+                        shared,
+                        new ConsumerFeed.Partition(
+                                partitioning,
+                                number,
+                                order,
+                                shares,
+                                task -> setUp.newThread(task).start())))
                 .toList();
     }
 

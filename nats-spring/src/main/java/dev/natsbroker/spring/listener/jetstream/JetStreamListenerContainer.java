@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.StreamPosition;
@@ -36,7 +37,6 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Listener container that consumes from a stream and invokes a handler for each message or batch. Delivery is at least once, except with
@@ -131,7 +131,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
                 (stream, isFirst) -> new LagProbe(connectionFactory, prefix, stream, new Measured(stream, isFirst)));
         // Not one of Spring's executors: a tracing agent would keep the workers in the trace of the request that starts
         // them.
-        ThreadFactory threads = new CustomizableThreadFactory("nats-js-" + settings.id() + "-");
+        ThreadFactory threads = new FreshThreads("nats-js-" + settings.id() + "-");
         this.executor = task -> threads.newThread(task).start();
     }
 

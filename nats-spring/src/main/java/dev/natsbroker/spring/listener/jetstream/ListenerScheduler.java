@@ -1,10 +1,10 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.FreshThreads;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Creates schedulers for progress signals, each with one thread that exists only while a task is scheduled.
@@ -17,7 +17,7 @@ public final class ListenerScheduler {
 
     /** Creates a scheduler that need not be closed. */
     public static ScheduledExecutorService create() {
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("nats-listener-watch-");
+        FreshThreads threads = new FreshThreads("nats-listener-watch-");
         threads.setDaemon(true);
         ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, threads);
         scheduler.setRemoveOnCancelPolicy(true);
