@@ -2,6 +2,7 @@ package dev.natsbroker.autoconfigure.tracing;
 
 import dev.natsbroker.spring.observation.ProcessContext;
 import dev.natsbroker.spring.observation.SendContext;
+import dev.natsbroker.spring.observation.TraceHeaders;
 import dev.natsbroker.spring.outbox.TraceScope;
 import io.micrometer.observation.Observation;
 import io.micrometer.tracing.Tracer;
@@ -46,8 +47,11 @@ final class AgentTracingHandler implements TracingObservationHandler<Observation
         Context current = Context.current();
         if (context instanceof SendContext send && send.getCarrier() != null) {
             Headers headers = send.getCarrier();
-            propagator.inject(current, headers, (carrier, name, value) -> headers.put(name, value));
-        } else if (context instanceof ProcessContext process && process.getCarrier() != null && !hasSpan(current)) {
+            propagator.inject(current, headers, TraceHeaders::put);
+        } else if (context instanceof ProcessContext process
+                && process.getCarrier() != null
+                && process.getBatch().isEmpty()
+                && !hasSpan(current)) {
             return propagator.extract(current, process.getCarrier().getHeaders(), new HeaderGetter());
         }
         return current;
@@ -100,7 +104,7 @@ final class AgentTracingHandler implements TracingObservationHandler<Observation
 
         @Override
         public @Nullable String get(@Nullable Headers headers, String name) {
-            return headers == null ? null : headers.getLast(name);
+            return TraceHeaders.get(headers, name);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener;
 
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +19,18 @@ public interface ListenerObservation {
      * Called before a message is processed.
      *
      * @param source the listener's subject pattern or stream; never the message's own subject, to keep cardinality low
-     * @param message the received message, or the first message of a batch
+     * @param message the received message
      */
     Processing start(NatsListenerContainer container, String source, Message message);
+
+    /**
+     * Called before a batch is processed; by default, {@link #start} with its first message.
+     *
+     * @since 0.11.0
+     */
+    default Processing startBatch(NatsListenerContainer container, String source, List<Message> messages) {
+        return start(container, source, messages.getFirst());
+    }
 
     /**
      * Sends a listener's result to a {@code @SendTo} subject, as part of the processing that is current.

@@ -11,6 +11,7 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apiguardian.api.API;
@@ -66,6 +67,13 @@ public final class MicrometerListenerObservation implements ListenerObservation 
     @Override
     public Processing start(NatsListenerContainer container, String source, Message message) {
         Observation started = observations.start(container.getConnectionName(), container.getId(), source, message);
+        return started == null ? Processing.NONE : new ObservedProcessing(started);
+    }
+
+    @Override
+    public Processing startBatch(NatsListenerContainer container, String source, List<Message> messages) {
+        Observation started =
+                observations.startBatch(container.getConnectionName(), container.getId(), source, messages);
         return started == null ? Processing.NONE : new ObservedProcessing(started);
     }
 

@@ -47,8 +47,8 @@ public record ObservationSampling(double probability) {
     }
 
     private static boolean continuesTrace(Headers headers) {
-        return isSampled(headers.getLast(TRACE_PARENT))
-                || OTHER_CONTEXT.stream().anyMatch(headers::containsKey);
+        return isSampled(TraceHeaders.get(headers, TRACE_PARENT))
+                || OTHER_CONTEXT.stream().anyMatch(headers::containsKeyIgnoreCase);
     }
 
     /** The flag is the lowest bit of the last field. */

@@ -18,13 +18,7 @@ public final class SendContext extends SenderContext<Headers> {
     /** Creates the context for a message with the given {@code headers}, to which tracing adds its own. */
     public SendContext(
             NatsObservation observation, String connection, String subject, String template, Headers headers) {
-        super(
-                (carrier, key, value) -> {
-                    if (carrier != null) {
-                        carrier.put(key, value);
-                    }
-                },
-                observation == NatsObservation.REQUEST ? Kind.CLIENT : Kind.PRODUCER);
+        super(TraceHeaders::put, observation == NatsObservation.REQUEST ? Kind.CLIENT : Kind.PRODUCER);
         setCarrier(headers);
         setRemoteServiceName("nats");
         this.observation = observation;

@@ -400,7 +400,7 @@ final class Worker implements Runnable {
         counters.countReceived(deliveries.size());
         BatchRun run = new BatchRun(
                 batch, new ListenerDelivery.Batch(deliveries), this::mayWaitForSchema, hasWarnedOfRollback);
-        if (observer.observe(deliveries.get(0).message(), run::run, e -> batchFailed(deliveries, e))) {
+        if (observer.observeBatch(deliveries, run::run, e -> batchFailed(deliveries, e))) {
             batchSucceeded(deliveries);
         }
         endCall();

@@ -5,6 +5,8 @@ import dev.natsbroker.spring.listener.ListenerObservation.Processing;
 import dev.natsbroker.spring.listener.ListenerObservation.Scope;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import io.nats.client.Message;
+import java.util.AbstractList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,10 +26,32 @@ public record ListenerObserver(ListenerObservation observation, NatsListenerCont
      * @param onFailure gets whatever it throws, within the observation, so that log lines and dead letters belong to the message's trace
      */
     public boolean observe(Message message, Call call, Consumer<Throwable> onFailure) {
+        return observe(message, null, call, onFailure);
+    }
+
+    /** The same for a batch, whose messages are created only if a tracer asks for them. */
+    public boolean observeBatch(List<? extends Delivery> deliveries, Call call, Consumer<Throwable> onFailure) {
+        List<Message> messages = new AbstractList<>() {
+            @Override
+            public Message get(int index) {
+                return deliveries.get(index).message();
+            }
+
+            @Override
+            public int size() {
+                return deliveries.size();
+            }
+        };
+        return observe(messages.getFirst(), messages, call, onFailure);
+    }
+
+    private boolean observe(Message message, @Nullable List<Message> batch, Call call, Consumer<Throwable> onFailure) {
         Processing processing = Processing.NONE;
         Scope scope = Scope.NONE;
         try {
-            processing = observation.start(container, source, message);
+            processing = batch == null
+                    ? observation.start(container, source, message)
+                    : observation.startBatch(container, source, batch);
             scope = processing.enter();
             call.run();
         } catch (Throwable e) { // including errors: the message has failed, and the thread must survive
