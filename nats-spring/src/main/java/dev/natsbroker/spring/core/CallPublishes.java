@@ -1,13 +1,15 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.support.CallFailures;
 import dev.natsbroker.spring.support.ObservedFuture;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The asynchronous publishes that a listener's thread has made during one call. It keeps only those that have failed, since a call may make
@@ -17,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class CallPublishes {
+    private static final Logger log = LoggerFactory.getLogger(CallPublishes.class);
     private static final ThreadLocal<Collector> COLLECTOR = new ThreadLocal<>();
 
-    private record Failure(ObservedFuture<?> future, RuntimeException cause) {}
-
-    private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
+    private final Collector collector;
+    private final CallFailures failures = new CallFailures();
 
     /** Below zero until the call has ended and adds what it has made, so that zero is reached once. */
     private final AtomicLong unanswered = new AtomicLong();
@@ -33,10 +35,13 @@ public final class CallPublishes {
 
     private long made;
 
-    private CallPublishes() {}
+    private CallPublishes(Collector collector) {
+        this.collector = collector;
+    }
 
     /** Collects the publishes of one thread, which owns it. A call that makes none allocates nothing. */
     public static final class Collector {
+        private final AtomicBoolean hasWarned = new AtomicBoolean();
         private @Nullable CallPublishes current;
 
         /** Collects from now on. */
@@ -67,13 +72,13 @@ public final class CallPublishes {
     }
 
     /** Null unless the calling thread collects its publishes. */
-    static @Nullable CallPublishes ofThisThread() {
+    public static @Nullable CallPublishes ofThisThread() {
         Collector collector = COLLECTOR.get();
         if (collector == null) {
             return null;
         }
         if (collector.current == null) {
-            collector.current = new CallPublishes();
+            collector.current = new CallPublishes(collector);
         }
         return collector.current;
     }
@@ -91,8 +96,17 @@ public final class CallPublishes {
         }
     }
 
+    /** The future for a publish of this call. */
+    public <T> ObservedFuture<T> newFuture() {
+        return new ObservedFuture<>(failures);
+    }
+
+    CallFailures failures() {
+        return failures;
+    }
+
     /** Counts a publish, whose outcome may have been reported already. */
-    void add() {
+    public void add() {
         made++;
     }
 
@@ -101,9 +115,9 @@ public final class CallPublishes {
      *
      * @return whether the caller must {@link #finish} after it has completed the future
      */
-    boolean answer(CompletableFuture<?> future, @Nullable RuntimeException failure) {
-        if (failure != null && future instanceof ObservedFuture<?> observed && observed.isIgnored()) {
-            failures.add(new Failure(observed, failure));
+    public boolean answer(CompletableFuture<?> future, @Nullable RuntimeException failure) {
+        if (failure != null && future instanceof ObservedFuture<?> observed) {
+            failures.add(observed, failure);
         }
         boolean isLast = unanswered.decrementAndGet() == 0;
         if (isLast) {
@@ -112,7 +126,8 @@ public final class CallPublishes {
         return isLast;
     }
 
-    void finish() {
+    /** Ends the wait of {@link #whenFinished}. */
+    public void finish() {
         finished.complete(true);
     }
 
@@ -127,14 +142,14 @@ public final class CallPublishes {
         finished.thenRun(action);
     }
 
-    /** Takes the failures that the application has neither awaited nor attached a stage to, and returns the first. */
+    /** Takes the failures, and returns the first unless the application has been shown one. */
     public @Nullable RuntimeException failure() {
-        RuntimeException first = null;
-        for (Failure failure : failures) {
-            if (failure.future().isIgnored()) {
-                failure.future().failureTaken();
-                first = first == null ? failure.cause() : first;
-            }
+        RuntimeException first = failures.take();
+        if (first != null && !collector.hasWarned.getAndSet(true)) {
+            log.warn(
+                    "A listener's message fails because of a publish whose failure its method was not shown. To handle such a failure"
+                            + " yourself, call join, get, handle, whenComplete or exceptionally on the future of the publish or on a"
+                            + " stage of it, not only on their allOf; for a Mono, use onErrorResume");
         }
         return first;
     }

@@ -199,12 +199,17 @@ final class DefaultMessageSpec implements MessageSpec {
         OutboundMessage traced = withOwnHeaders(message);
         Observation observation = observation(NatsObservation.REQUEST, traced).start();
         try {
-            return action.apply(traced).whenComplete((reply, failure) -> {
-                if (failure != null) {
-                    observation.error(failure);
-                }
-                observation.stop();
-            });
+            CompletableFuture<T> result = new CompletableFuture<>();
+            CompletableFuture<?> _ = action.apply(traced)
+                    .whenComplete((reply, failure) -> {
+                        if (failure != null) {
+                            observation.error(failure);
+                        }
+                        observation.stop();
+                    })
+                    .whenComplete(
+                            (reply, failure) -> CallerTrace.of(observation).complete(result, reply, failure));
+            return result;
         } catch (RuntimeException e) {
             observation.error(e);
             observation.stop();

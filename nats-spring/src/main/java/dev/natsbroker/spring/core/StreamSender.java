@@ -11,7 +11,6 @@ import dev.natsbroker.spring.client.producer.PublishOutcome;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.MessageKeys;
-import dev.natsbroker.spring.support.ObservedFuture;
 import dev.natsbroker.spring.support.OutboundMessage;
 import io.micrometer.observation.Observation;
 import io.nats.client.api.PublishAck;
@@ -120,15 +119,20 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
                 ? observations.timed(NatsObservation.PUBLISH, spec.subject(), spec.template())
                 : Observation.NOOP;
         if (untraced != null) {
-            return publishAsync(spec, streamMessage(spec, message.headers(), body, asynchronous), untraced.start());
+            return publishAsync(
+                    spec,
+                    streamMessage(spec, message.headers(), body, asynchronous),
+                    untraced.start(),
+                    CallerTrace.NONE);
         }
         Headers traced = new Headers(message.headers());
         Observation observation = observation(spec, traced).start();
-        return publishAsync(spec, streamMessage(spec, traced, body, asynchronous), observation);
+        return publishAsync(
+                spec, streamMessage(spec, traced, body, asynchronous), observation, CallerTrace.of(observation));
     }
 
     private CompletableFuture<PublishAck> publishAsync(
-            DefaultStreamMessageSpec spec, StreamMessage message, Observation observation) {
+            DefaultStreamMessageSpec spec, StreamMessage message, Observation observation, CallerTrace trace) {
         CallPublishes call = CallPublishes.ofThisThread();
         Producer producer;
         try {
@@ -137,22 +141,23 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
             observation.error(e).stop();
             return failedFuture(e, call);
         }
-        CompletableFuture<PublishAck> future =
-                message.key() == null || spec.hasChosenOnFailure() ? plainFuture(call) : new KeyedFuture<>(pausedKeys);
+        CompletableFuture<PublishAck> future = message.key() == null || spec.hasChosenOnFailure()
+                ? plainFuture(call)
+                : new KeyedFuture<>(pausedKeys, call == null ? null : call.failures());
         KeyPolicy policy = future instanceof KeyedFuture<PublishAck> keyed ? keyed.policy() : policyOf(spec);
         producer.publishAsync(message, continuations, policy, outcome -> {
             if (outcome instanceof PublishOutcome.Stored stored) {
                 try {
                     observation.stop();
                 } finally {
-                    complete(future, stored.ack(), null, call);
+                    complete(future, stored.ack(), null, call, trace);
                 }
             } else {
                 RuntimeException failure = PublishFailures.exceptionOf(outcome, message, producer);
                 try {
                     observation.error(failure).stop();
                 } finally {
-                    complete(future, null, failure, call);
+                    complete(future, null, failure, call, trace);
                 }
             }
         });
@@ -173,21 +178,18 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
     }
 
     private static CompletableFuture<PublishAck> plainFuture(@Nullable CallPublishes call) {
-        return call == null ? new CompletableFuture<>() : new ObservedFuture<>();
+        return call == null ? new CompletableFuture<>() : call.newFuture();
     }
 
     private static void complete(
             CompletableFuture<PublishAck> future,
             @Nullable PublishAck ack,
             @Nullable RuntimeException failure,
-            @Nullable CallPublishes call) {
+            @Nullable CallPublishes call,
+            CallerTrace trace) {
         boolean isLast = call != null && call.answer(future, failure);
-        if (ack != null) {
-            future.complete(ack);
-        } else {
-            // Dependent actions see a CompletionException, as for the other futures of the templates.
-            future.completeExceptionally(new CompletionException(failure));
-        }
+        // Dependent actions see a CompletionException, as for the other futures of the templates.
+        trace.complete(future, ack, failure == null ? null : new CompletionException(failure));
         if (call != null && isLast) {
             call.finish();
         }

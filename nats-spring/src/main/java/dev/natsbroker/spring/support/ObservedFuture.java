@@ -1,20 +1,46 @@
 package dev.natsbroker.spring.support;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The future of a publish, which knows whether the application has awaited it or attached a stage to it. Thread-safe.
+ * The future of a publish, or a stage that depends on it. In a listener's call, it notes whether the application would be shown a failure: a
+ * stage such as {@code thenAccept} only passes that on. Thread-safe.
  *
  * @hidden
  */
 @API(status = API.Status.INTERNAL)
+@SuppressWarnings("FutureReturnValueIgnored") // its own callbacks cannot fail
 public class ObservedFuture<T> extends CompletableFuture<T> {
-    private volatile boolean isObserved;
+    private final @Nullable CallFailures call;
+
+    /** The future of the publish; null if this is that. */
+    private final @Nullable ObservedFuture<?> source;
+
+    private volatile boolean isWatched;
     private volatile boolean isLeftToListener;
+
+    /** @param call null outside of a listener's call */
+    public ObservedFuture(@Nullable CallFailures call) {
+        this.call = call;
+        this.source = null;
+    }
+
+    /** A stage that depends on {@code before}. */
+    protected ObservedFuture(ObservedFuture<?> before) {
+        this.call = before.call;
+        this.source = call == null ? null : before.publish();
+    }
 
     /** Says that the stages of a future are the starter's own, and do not tell the application of a failure. */
     public static void leaveFailureToListener(CompletableFuture<?> future) {
@@ -23,49 +49,183 @@ public class ObservedFuture<T> extends CompletableFuture<T> {
         }
     }
 
-    /** Whether the application would not learn of a failure. Also ask before the future completes, which removes the trace of {@code allOf}. */
-    public final boolean isIgnored() {
-        if (getNumberOfDependents() > 0) {
-            isObserved = true;
-        }
-        return !isObserved || isLeftToListener;
+    final boolean isLeftToListener() {
+        return isLeftToListener;
     }
 
-    /** A listener has taken the failure in place of the application, and publishes again with its next attempt. */
-    public void failureTaken() {}
+    /** Whether the application is shown a failure of this publish. */
+    final boolean isWatched() {
+        return isWatched && !isLeftToListener;
+    }
 
-    protected final void noteObserved() {
-        isObserved = true;
+    /** Says that the application is shown a failure of this publish. */
+    public final void watch() {
+        publish().isWatched = true;
+    }
+
+    /** The call has ended, and either the application knows of a failure, or the listener publishes again with its next attempt. */
+    protected void failureTaken() {}
+
+    private ObservedFuture<?> publish() {
+        return source == null ? this : source;
+    }
+
+    private void noteHandler() {
+        watch();
+        if (call != null && source != null) {
+            super.whenComplete((value, failure) -> call.shown(failure));
+        }
+    }
+
+    private <E extends Throwable> E shown(E failure) {
+        watch();
+        if (call != null) {
+            call.shown(failure);
+        }
+        return failure;
     }
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        noteObserved();
-        return super.newIncompleteFuture();
-    }
-
-    /** Called by a stage of another future that composes or combines this one. */
-    @Override
-    public CompletableFuture<T> toCompletableFuture() {
-        noteObserved();
-        return this;
-    }
-
-    @Override
-    public T get() throws InterruptedException, ExecutionException {
-        noteObserved();
-        return super.get();
-    }
-
-    @Override
-    public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        noteObserved();
-        return super.get(timeout, unit);
+        return new ObservedFuture<>(this);
     }
 
     @Override
     public T join() {
-        noteObserved();
-        return super.join();
+        watch(); // before the wait, which may be on another thread than the call
+        try {
+            return super.join();
+        } catch (CompletionException e) {
+            throw shown(e);
+        }
+    }
+
+    @Override
+    public T get() throws InterruptedException, ExecutionException {
+        try {
+            return super.get();
+        } catch (ExecutionException e) {
+            throw shown(e);
+        }
+    }
+
+    @Override
+    public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        try {
+            return super.get(timeout, unit);
+        } catch (ExecutionException e) {
+            throw shown(e);
+        }
+    }
+
+    @Override
+    public T getNow(T valueIfAbsent) {
+        try {
+            return super.getNow(valueIfAbsent);
+        } catch (CompletionException e) {
+            throw shown(e);
+        }
+    }
+
+    @Override
+    public Throwable exceptionNow() {
+        return shown(super.exceptionNow());
+    }
+
+    @Override
+    public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+        return call == null
+                ? super.orTimeout(timeout, unit)
+                : limit(new CompletableFuture<T>().orTimeout(timeout, unit));
+    }
+
+    @Override
+    public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+        return call == null
+                ? super.completeOnTimeout(value, timeout, unit)
+                : limit(new CompletableFuture<T>().completeOnTimeout(value, timeout, unit));
+    }
+
+    /** The JDK cancels a timer by {@code whenComplete}, which would count as the application's. */
+    private CompletableFuture<T> limit(CompletableFuture<T> timer) {
+        super.whenComplete((value, failure) -> timer.cancel(false));
+        timer.whenComplete((value, failure) -> {
+            if (failure == null) {
+                complete(value);
+            } else if (!timer.isCancelled()) {
+                completeExceptionally(failure);
+            }
+        });
+        return this;
+    }
+
+    @Override
+    public CompletableFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
+        noteHandler();
+        return super.whenComplete(action);
+    }
+
+    @Override
+    public CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action) {
+        return whenCompleteAsync(action, defaultExecutor());
+    }
+
+    @Override
+    public CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action, Executor executor) {
+        noteHandler();
+        return super.whenCompleteAsync(action, executor);
+    }
+
+    @Override
+    public <U> CompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> action) {
+        noteHandler();
+        return super.handle(action);
+    }
+
+    @Override
+    public <U> CompletableFuture<U> handleAsync(BiFunction<? super T, Throwable, ? extends U> action) {
+        return handleAsync(action, defaultExecutor());
+    }
+
+    @Override
+    public <U> CompletableFuture<U> handleAsync(
+            BiFunction<? super T, Throwable, ? extends U> action, Executor executor) {
+        noteHandler();
+        return super.handleAsync(action, executor);
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionally(Function<Throwable, ? extends T> action) {
+        noteHandler();
+        return super.exceptionally(action);
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> action) {
+        return exceptionallyAsync(action, defaultExecutor());
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> action, Executor executor) {
+        noteHandler();
+        return super.exceptionallyAsync(action, executor);
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyCompose(Function<Throwable, ? extends CompletionStage<T>> action) {
+        noteHandler();
+        return super.exceptionallyCompose(action);
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyComposeAsync(Function<Throwable, ? extends CompletionStage<T>> action) {
+        return exceptionallyComposeAsync(action, defaultExecutor());
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyComposeAsync(
+            Function<Throwable, ? extends CompletionStage<T>> action, Executor executor) {
+        noteHandler();
+        return super.exceptionallyComposeAsync(action, executor);
     }
 }

@@ -18,7 +18,6 @@ import io.nats.client.api.PublishAck;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -158,31 +157,6 @@ class UnawaitedPublishTest extends ListenerFixture {
         assertThat(stored("DEAD")).containsExactly("a", "bad");
     }
 
-    static class Joins extends Invoices {
-        @JetStreamListener(stream = "IN", consumer = "c", deadLetter = "dead.c", maxAttempts = "1")
-        void on(String order) {
-            try {
-                send(order).join();
-            } catch (CompletionException e) {
-                write("noted");
-            }
-        }
-    }
-
-    static class AttachesAStage extends Invoices {
-        @JetStreamListener(stream = "IN", consumer = "c", deadLetter = "dead.c", maxAttempts = "1")
-        void on(String order) {
-            send(order).whenComplete((ack, failure) -> {});
-        }
-    }
-
-    static class AttachesAStageWithAKey extends Invoices {
-        @JetStreamListener(stream = "IN", consumer = "c", deadLetter = "dead.c", maxAttempts = "1")
-        void on(String order) {
-            jetStream.publishAsync("out.invoices", "key", "x".repeat(2_000)).thenRun(() -> {});
-        }
-    }
-
     static class AcknowledgesItself extends Invoices {
         @JetStreamListener(
                 stream = "IN",
@@ -196,34 +170,12 @@ class UnawaitedPublishTest extends ListenerFixture {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(classes = {Joins.class, AttachesAStage.class, AttachesAStageWithAKey.class, AcknowledgesItself.class})
-    void shouldLeaveAFailureToTheApplicationThatHasAskedForIt(Class<?> listener) throws Exception {
+    @Test
+    void shouldLeaveAFailureToTheApplicationThatAcknowledgesItself() throws Exception {
         answer();
         publish("bad");
 
-        run(listener);
-
-        assertThat(stored("DEAD")).isEmpty();
-    }
-
-    static class Combines extends Invoices {
-        @JetStreamListener(stream = "IN", consumer = "c", deadLetter = "dead.c", maxAttempts = "1")
-        void on(String order) {
-            CompletableFuture.allOf(send(order), send(order)).whenComplete((all, failure) -> {});
-            write("combined");
-        }
-    }
-
-    @Test
-    void shouldLeaveAFailureToTheApplicationThatHasCombinedItsFutures() throws Exception {
-        publish("bad");
-
-        try (ListenerContext context = start(Combines.class)) {
-            await().until(() -> calls().contains("combined"));
-            answer();
-            awaitSettled();
-        }
+        run(AcknowledgesItself.class);
 
         assertThat(stored("DEAD")).isEmpty();
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client.producer;
 
+import dev.natsbroker.spring.support.CallFailures;
 import dev.natsbroker.spring.support.ObservedFuture;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -102,13 +103,15 @@ public final class KeyedFuture<T> extends ObservedFuture<T> {
     private final AtomicInteger stages = new AtomicInteger();
 
     /** Nobody may use the future before a producer has been called with its {@link #policy}. */
-    public KeyedFuture(PausedKeys pausedKeys) {
-        this(new Usage(pausedKeys));
+    public KeyedFuture(PausedKeys pausedKeys, @Nullable CallFailures call) {
+        super(call);
+        usage = new Usage(pausedKeys);
         usage.root = this;
     }
 
-    private KeyedFuture(Usage usage) {
-        this.usage = usage;
+    private KeyedFuture(KeyedFuture<?> before) {
+        super(before);
+        usage = before.usage;
     }
 
     public KeyPolicy policy() {
@@ -116,7 +119,7 @@ public final class KeyedFuture<T> extends ObservedFuture<T> {
     }
 
     @Override
-    public void failureTaken() {
+    protected void failureTaken() {
         usage.watch();
     }
 
@@ -130,8 +133,7 @@ public final class KeyedFuture<T> extends ObservedFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        noteObserved();
-        KeyedFuture<U> stage = new KeyedFuture<>(usage);
+        KeyedFuture<U> stage = new KeyedFuture<>(this);
         stages.incrementAndGet();
         usage.lastStage = stage;
         return stage;
@@ -179,11 +181,6 @@ public final class KeyedFuture<T> extends ObservedFuture<T> {
     }
 
     @Override
-    public CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action) {
-        return whenCompleteAsync(action, defaultExecutor());
-    }
-
-    @Override
     public CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action, Executor executor) {
         usage.callbackAttached();
         return super.whenCompleteAsync(action, executor);
@@ -193,11 +190,6 @@ public final class KeyedFuture<T> extends ObservedFuture<T> {
     public <U> CompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> action) {
         usage.callbackAttached();
         return super.handle(action);
-    }
-
-    @Override
-    public <U> CompletableFuture<U> handleAsync(BiFunction<? super T, Throwable, ? extends U> action) {
-        return handleAsync(action, defaultExecutor());
     }
 
     @Override
@@ -214,11 +206,6 @@ public final class KeyedFuture<T> extends ObservedFuture<T> {
     }
 
     @Override
-    public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> action) {
-        return exceptionallyAsync(action, defaultExecutor());
-    }
-
-    @Override
     public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> action, Executor executor) {
         usage.callbackAttached();
         return super.exceptionallyAsync(action, executor);
@@ -228,11 +215,6 @@ public final class KeyedFuture<T> extends ObservedFuture<T> {
     public CompletableFuture<T> exceptionallyCompose(Function<Throwable, ? extends CompletionStage<T>> action) {
         usage.callbackAttached();
         return super.exceptionallyCompose(action);
-    }
-
-    @Override
-    public CompletableFuture<T> exceptionallyComposeAsync(Function<Throwable, ? extends CompletionStage<T>> action) {
-        return exceptionallyComposeAsync(action, defaultExecutor());
     }
 
     @Override
