@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.cache;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.cache.CacheKeys.Encoded;
 import dev.natsbroker.spring.kv.KeyValueOperations;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import java.time.Duration;
@@ -37,7 +38,7 @@ public final class NatsCache extends AbstractValueAdaptingCache {
     private final Executor executor;
     private final Duration loadWait;
     private final KeyLocks loading = new KeyLocks();
-    private final Map<String, CompletableFuture<@Nullable Object>> retrieving = new ConcurrentHashMap<>();
+    private final Map<Encoded, CompletableFuture<@Nullable Object>> retrieving = new ConcurrentHashMap<>();
     private final LongAdder hits = new LongAdder();
     private final LongAdder misses = new LongAdder();
     private final LongAdder puts = new LongAdder();
@@ -92,15 +93,14 @@ public final class NatsCache extends AbstractValueAdaptingCache {
 
     @Override
     protected @Nullable Object lookup(Object key) {
-        Object found = find(key);
+        Object found = find(CacheKeys.of(key));
         (found == null ? misses : hits).increment();
         return found;
     }
 
-    private @Nullable Object find(Object key) {
-        String encoded = CacheKeys.encode(key);
-        byte[] stored = entries.get(encoded);
-        return stored == null ? null : toStoreValue(values.read(encoded, stored));
+    private @Nullable Object find(Encoded key) {
+        byte[] stored = entries.get(key);
+        return stored == null ? null : toStoreValue(values.read(key.name(), stored));
     }
 
     @Override
@@ -110,7 +110,7 @@ public final class NatsCache extends AbstractValueAdaptingCache {
 
     /** Stores an entry with its own time to live; null for no expiration. */
     public void put(Object key, @Nullable Object value, @Nullable Duration timeToLive) {
-        entries.put(CacheKeys.encode(key), write(value), timeToLive);
+        entries.put(CacheKeys.of(key), write(value), timeToLive);
         puts.increment();
     }
 
@@ -123,12 +123,13 @@ public final class NatsCache extends AbstractValueAdaptingCache {
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
         byte[] stored = write(value);
         Duration timeToLive = configuration.timeToLive().of(key, value);
+        Encoded encoded = CacheKeys.of(key);
         for (int i = 0; i < CREATE_ATTEMPTS; i++) {
-            if (entries.create(CacheKeys.encode(key), stored, timeToLive)) {
+            if (entries.create(encoded, stored, timeToLive)) {
                 puts.increment();
                 return null;
             }
-            ValueWrapper present = toValueWrapper(find(key));
+            ValueWrapper present = toValueWrapper(find(encoded));
             if (present != null) {
                 return present;
             }
@@ -144,9 +145,9 @@ public final class NatsCache extends AbstractValueAdaptingCache {
 
     @Override
     public boolean evictIfPresent(Object key) {
-        String encoded = CacheKeys.encode(key);
+        Encoded encoded = CacheKeys.of(key);
         boolean present = entries.get(encoded) != null;
-        entries.remove(encoded);
+        entries.remove(encoded.name());
         return present;
     }
 
@@ -169,20 +170,20 @@ public final class NatsCache extends AbstractValueAdaptingCache {
 
     @SuppressWarnings("unchecked")
     private <T> @Nullable T loadOnce(Object key, Callable<T> valueLoader) {
-        String encoded = CacheKeys.encode(key);
-        boolean locked = lock(encoded, key);
+        Encoded encoded = CacheKeys.of(key);
+        boolean locked = lock(encoded.digest(), key);
         try {
-            ValueWrapper present = toValueWrapper(find(key));
+            ValueWrapper present = toValueWrapper(find(encoded));
             return present == null ? load(key, valueLoader) : (T) present.get();
         } finally {
-            loading.release(encoded, locked);
+            loading.release(encoded.digest(), locked);
         }
     }
 
     /** After the wait times out, the caller loads the value itself: loaders may be waiting for each other's keys. */
-    private boolean lock(String encoded, Object key) {
+    private boolean lock(String digest, Object key) {
         try {
-            return loading.acquire(encoded, loadWait);
+            return loading.acquire(digest, loadWait);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NatsException(
@@ -214,7 +215,7 @@ public final class NatsCache extends AbstractValueAdaptingCache {
     @Override
     @SuppressWarnings("unchecked")
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
-        String encoded = CacheKeys.encode(key);
+        Encoded encoded = CacheKeys.of(key);
         CompletableFuture<@Nullable Object> mine = new CompletableFuture<>();
         CompletableFuture<@Nullable Object> running = retrieving.putIfAbsent(encoded, mine);
         if (running == null) {

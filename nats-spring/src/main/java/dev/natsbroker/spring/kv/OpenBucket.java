@@ -13,6 +13,7 @@ import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.KeyValue;
 import io.nats.client.KeyValueOptions;
@@ -25,6 +26,7 @@ import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.KeyValueOperation;
 import io.nats.client.api.Mirror;
+import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsKeyValueUtil;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,6 +54,7 @@ final class OpenBucket {
     private final Connection bound;
     private final KeyValue keyValue;
     private final JetStream jetStream;
+    private final JetStreamManagement management;
     private final KeyValueConfiguration configuration;
     private final String writePrefix;
     private final ValueSizes sizes;
@@ -63,6 +66,7 @@ final class OpenBucket {
         this.bound = JetStreamApi.bind(target.connection(), target.options());
         this.keyValue = target.connection().keyValue(target.bucket(), options);
         this.jetStream = target.connection().jetStream(target.options());
+        this.management = target.connection().jetStreamManagement(target.options());
         this.configuration = keyValue.getStatus().getConfiguration();
         this.writePrefix = writePrefix(target, configuration.getMirror());
         this.sizes = new ValueSizes(target.connection().getMaxPayload(), configuration.getBackingConfig());
@@ -173,6 +177,20 @@ final class OpenBucket {
                         last -> last.map(KeyValueEntry::new).orElse(null));
     }
 
+    /** Reads the key's last entry, which may be a marker; null if it has none. */
+    @Nullable
+    EntryWithHeaders getWithHeaders(String key) throws IOException, JetStreamApiException {
+        String subject = readPrefix(target.bucket(), configuration.getMirror()) + key;
+        try {
+            return new EntryWithHeaders(management.getLastMessage(target.stream(), subject));
+        } catch (JetStreamApiException e) {
+            if (e.getApiErrorCode() != ErrorCodes.NO_MESSAGE) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
     /** Reads all entries of a key. */
     List<KeyValueEntry> history(String key) throws IOException, InterruptedException {
         ConsumerConfiguration selection =
@@ -208,10 +226,10 @@ final class OpenBucket {
     }
 
     /** Writes a value unless the key has one. */
-    long create(String key, byte[] value, @Nullable Duration timeToLive)
+    long create(String key, @Nullable Headers headers, byte[] value, @Nullable Duration timeToLive)
             throws IOException, JetStreamApiException, InterruptedException {
         try {
-            return write(key, value, 0, timeToLive);
+            return write(key, headers, value, 0, timeToLive);
         } catch (JetStreamApiException e) {
             if (e.getApiErrorCode() != ErrorCodes.WRONG_LAST_SEQUENCE) {
                 throw e;
@@ -220,7 +238,7 @@ final class OpenBucket {
             if (last != null && last.getOperation() == KeyValueOperation.PUT) {
                 throw e;
             }
-            return write(key, value, last == null ? 0 : last.getRevision(), timeToLive);
+            return write(key, headers, value, last == null ? 0 : last.getRevision(), timeToLive);
         }
     }
 
@@ -236,9 +254,10 @@ final class OpenBucket {
     }
 
     /** Writes a value; the client library has no update with a time to live. */
-    long write(String key, byte[] value, long expectedRevision, @Nullable Duration timeToLive)
+    long write(
+            String key, @Nullable Headers headers, byte[] value, long expectedRevision, @Nullable Duration timeToLive)
             throws IOException, JetStreamApiException {
-        requireSize(key, value);
+        requireSize(key, value.length + (headers == null ? 0 : headers.serializedLength()));
         sizes.written(value.length);
         PublishOptions.Builder options = PublishOptions.builder().streamTimeout(requestTimeout());
         if (expectedRevision != ANY_REVISION) {
@@ -247,7 +266,9 @@ final class OpenBucket {
         if (timeToLive != null) {
             options.messageTtl(messageTtl(key, timeToLive));
         }
-        return jetStream.publish(writePrefix + key, value, options.build()).getSeqno();
+        return jetStream
+                .publish(writePrefix + key, headers, value, options.build())
+                .getSeqno();
     }
 
     long removeAll(String filter) throws IOException, JetStreamApiException {
@@ -258,11 +279,10 @@ final class OpenBucket {
                 .getPurged();
     }
 
-    void requireSize(String key, byte[] value) {
+    private void requireSize(String key, int size) {
         long limit = connection().getMaxPayload();
-        if (limit > 0 && value.length > limit) {
-            throw new PayloadTooLargeException(
-                    target.failure("write key '" + key + "'") + ": the value", value.length, limit);
+        if (limit > 0 && size > limit) {
+            throw new PayloadTooLargeException(target.failure("write key '" + key + "'") + ": the value", size, limit);
         }
     }
 

@@ -12,6 +12,7 @@ import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.KeyValueOperation;
 import io.nats.client.api.KeyValueStatus;
 import io.nats.client.api.KeyValueWatchOption;
+import io.nats.client.impl.Headers;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Arrays;
@@ -26,15 +27,21 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
 /** A bucket whose values go through the converters. Immutable. */
-final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
+final class TypedBucket<T> implements AsyncKeyValueBucket<T>, TaggingBucket<T> {
     private static final Pattern LAST_SEQUENCE = Pattern.compile("wrong last sequence: (\\d+)");
     private static final byte[] EMPTY = {};
 
     private final KeyValueTemplate template;
     private final String name;
     private final Type type;
+    private final @Nullable Headers tags;
 
     TypedBucket(KeyValueTemplate template, String name, Type type) {
+        this(template, name, type, null);
+    }
+
+    private TypedBucket(KeyValueTemplate template, String name, Type type, @Nullable Headers tags) {
+        this.tags = tags;
         this.template = template;
         this.name = name;
         this.type = type;
@@ -72,6 +79,21 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
     }
 
     @Override
+    public KeyValueBucket<T> withTag(String header, String tag) {
+        return new TypedBucket<>(template, name, type, new Headers().put(header, tag));
+    }
+
+    @Override
+    public @Nullable Tagged<T> getTagged(String key, String header) {
+        requireKey(key);
+        KeyValueEntry entry = template.<@Nullable KeyValueEntry>read(
+                name, "get key '" + key + "'", bucket -> bucket.reads().read(() -> bucket.getWithHeaders(key)));
+        return entry instanceof EntryWithHeaders found && found.getOperation() == KeyValueOperation.PUT
+                ? new Tagged<>(decodeValue(found), found.getRevision(), found.header(header))
+                : null;
+    }
+
+    @Override
     public NatsConnectionFactory connections() {
         return template.connections();
     }
@@ -97,7 +119,9 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
     public long put(String key, T value) {
         byte[] payload = encode(key, value);
         return template.call(
-                name, "put key '" + key + "'", bucket -> bucket.write(key, payload, OpenBucket.ANY_REVISION, null));
+                name,
+                "put key '" + key + "'",
+                bucket -> bucket.write(key, tags, payload, OpenBucket.ANY_REVISION, null));
     }
 
     @Override
@@ -105,7 +129,7 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
         byte[] payload = encode(key, value);
         return template.call(name, "put key '" + key + "'", bucket -> {
             bucket.requireNoHistory(key);
-            return bucket.write(key, payload, OpenBucket.ANY_REVISION, timeToLive);
+            return bucket.write(key, tags, payload, OpenBucket.ANY_REVISION, timeToLive);
         });
     }
 
@@ -122,7 +146,8 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
     private long createFor(String key, T value, @Nullable Duration timeToLive) {
         byte[] payload = encode(key, value);
         try {
-            return template.call(name, "create key '" + key + "'", bucket -> bucket.create(key, payload, timeToLive));
+            return template.call(
+                    name, "create key '" + key + "'", bucket -> bucket.create(key, tags, payload, timeToLive));
         } catch (JetStreamException e) {
             throw isWrongSequence(e) ? new KeyExistsException(name, key, e) : e;
         }
@@ -135,7 +160,7 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
                 key,
                 revision,
                 () -> template.call(
-                        name, "update key '" + key + "'", bucket -> bucket.write(key, payload, revision, null)));
+                        name, "update key '" + key + "'", bucket -> bucket.write(key, tags, payload, revision, null)));
     }
 
     @Override
@@ -146,7 +171,7 @@ final class TypedBucket<T> implements AsyncKeyValueBucket<T> {
                 revision,
                 () -> template.call(name, "update key '" + key + "'", bucket -> {
                     bucket.requireNoHistory(key);
-                    return bucket.write(key, payload, revision, timeToLive);
+                    return bucket.write(key, tags, payload, revision, timeToLive);
                 }));
     }
 

@@ -9,6 +9,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -81,17 +82,15 @@ class CacheKeysTest {
     }
 
     @Test
-    void shouldIgnoreAComponentThatTheTextLeavesOut() {
-        assertThat(CacheKeys.encode(new Login("u", "a=b"))).isEqualTo(CacheKeys.encode(new Login("u", new Object())));
+    void shouldNotNameAComponentThatTheTextLeavesOut() {
+        assertThat(CacheKeys.encode(new Login("u", "a=b"))).isEqualTo(CacheKeys.encode(new Login("u", 1)));
     }
 
     /** Such as Spring Data's {@code Pageable.unpaged()}, to which an application cannot add one. */
     @Test
     void shouldTakeAnArgumentWithoutTextBesideOthers() {
-        Object unpaged = new Object();
-
-        assertThat(CacheKeys.encode(new SimpleKey("a", unpaged)))
-                .isEqualTo(CacheKeys.encode(new SimpleKey("a", unpaged)));
+        assertThat(CacheKeys.of(new SimpleKey("a", new KeyEqualityTest.Trip(1, 2))))
+                .isEqualTo(CacheKeys.of(new SimpleKey("a", new KeyEqualityTest.Trip(1, 2))));
     }
 
     @Test
@@ -100,6 +99,22 @@ class CacheKeysTest {
         list.add(list);
 
         assertThat(CacheKeys.encode(list)).contains("this");
+    }
+
+    /** Other instances and later releases must compute the same. */
+    @Test
+    void shouldKeepTheDigest() {
+        assertThat(CacheKeys.of(new SimpleKey(new Address("a", "b"), Map.of(1, List.of(2L))))
+                        .digest())
+                .isEqualTo("5BCA5041B945F4EDEBF34774B33D7436E45D02EE449A79E5CA9F7B56C819B480");
+    }
+
+    @Test
+    void shouldRefuseAKeyThatIsNestedTooDeeply() {
+        Object key =
+                Stream.<Object>iterate(1, Optional::of).skip(201).findFirst().orElseThrow();
+
+        assertThatThrownBy(() -> CacheKeys.of(key)).hasMessageContaining("more than 200");
     }
 
     @Test

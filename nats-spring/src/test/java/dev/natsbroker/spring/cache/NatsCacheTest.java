@@ -9,6 +9,7 @@ import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.kv.KeyValueTemplate;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,8 +99,9 @@ class NatsCacheTest {
     void shouldNameUnreadableValues() {
         // given
         cache("json").put("good", new Order("pen", 1));
-        keyValue.bucket("cache", String.class).put("json.bad", "Cnonsense");
-        keyValue.bucket("cache", String.class).put("json.worse", "");
+        CacheEntries entries = new CacheEntries(keyValue, "cache", "json.");
+        entries.put(CacheKeys.of("bad"), "Cnonsense".getBytes(StandardCharsets.UTF_8), null);
+        entries.put(CacheKeys.of("worse"), new byte[0], null);
 
         // then
         assertThatThrownBy(() -> cache("json").get("bad"))
