@@ -98,7 +98,7 @@ public final class CloudEventConverter implements PayloadConverter {
     public Object fromPayload(Payload payload, Type type) {
         return CloudEventHeaders.isBinary(payload)
                 ? eventOf(CloudEventHeaders.read(payload))
-                : read(payload.bytes(), type);
+                : read(Charsets.toUtf8(payload), type);
     }
 
     private static CloudEvent eventOf(CloudEventParts parts) {

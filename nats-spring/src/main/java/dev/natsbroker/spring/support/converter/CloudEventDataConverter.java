@@ -99,7 +99,7 @@ final class CloudEventDataConverter implements PayloadConverter {
 
     private static @Nullable CloudEventParts eventIn(Payload payload) {
         try {
-            return CloudEventJson.read(payload.bytes());
+            return CloudEventJson.read(Charsets.toUtf8(payload));
         } catch (PayloadConversionException noEvent) {
             return null;
         }
@@ -114,7 +114,7 @@ final class CloudEventDataConverter implements PayloadConverter {
         if (Collections.disjoint(names, EVENT_MEMBERS)) {
             return hasOnlyAttributes(names, event);
         }
-        Set<String> onlyOfData = membersOf(event.dataOrEmpty());
+        Set<String> onlyOfData = membersOf(event);
         onlyOfData.removeAll(event.attributes().keySet());
         onlyOfData.remove(CloudEventJson.DATA);
         return names.contains(CloudEventParts.SPEC_VERSION) || Collections.disjoint(names, onlyOfData);
@@ -124,7 +124,7 @@ final class CloudEventDataConverter implements PayloadConverter {
     private boolean hasOnlyAttributes(Set<String> names, CloudEventParts event) {
         return !names.isEmpty()
                 && event.attributes().keySet().containsAll(names)
-                && !membersOf(event.dataOrEmpty()).containsAll(names);
+                && !membersOf(event).containsAll(names);
     }
 
     /** Includes those of the subtypes among which Jackson chooses. */
@@ -143,10 +143,11 @@ final class CloudEventDataConverter implements PayloadConverter {
         return names;
     }
 
-    private Set<String> membersOf(byte[] data) {
+    private Set<String> membersOf(CloudEventParts event) {
         try {
+            byte[] data = Charsets.toUtf8(event.dataOrEmpty(), event.text(CloudEventParts.DATA_CONTENT_TYPE));
             return new HashSet<>(mapper.readTree(data).propertyNames());
-        } catch (JacksonException notJson) {
+        } catch (JacksonException | PayloadConversionException notJson) {
             return new HashSet<>();
         }
     }

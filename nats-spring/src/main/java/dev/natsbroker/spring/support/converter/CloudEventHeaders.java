@@ -43,7 +43,7 @@ public final class CloudEventHeaders {
                 return attribute(payload, CloudEventParts.TYPE);
             }
             return HAS_JSON && CloudEventJson.mayBeIn(payload)
-                    ? CloudEventJson.read(payload.bytes()).text(CloudEventParts.TYPE)
+                    ? CloudEventJson.read(Charsets.toUtf8(payload)).text(CloudEventParts.TYPE)
                     : null;
         } catch (PayloadConversionException malformed) {
             return null;

@@ -64,6 +64,7 @@ final class CloudEventJson {
         Map<String, Object> attributes = new LinkedHashMap<>();
         byte[] data = null;
         String text = null;
+        boolean isText = false;
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
             JsonToken token = parser.nextToken();
             if (token == JsonToken.VALUE_NULL) {
@@ -73,6 +74,7 @@ final class CloudEventJson {
                 case DATA -> {
                     text = token == JsonToken.VALUE_STRING ? parser.getString() : null;
                     data = rawValue(parser, json);
+                    isText = true;
                 }
                 case DATA_BASE64 -> data = parser.getBinaryValue();
                 default -> attributes.put(name, attribute(parser, json));
@@ -80,6 +82,10 @@ final class CloudEventJson {
         }
         if (text != null && !isJson(attributes)) {
             data = text.getBytes(StandardCharsets.UTF_8);
+        }
+        if (isText && data != null) {
+            Object contentType = attributes.get(CloudEventParts.DATA_CONTENT_TYPE);
+            data = Charsets.fromUtf8(data, contentType == null ? null : contentType.toString());
         }
         return new CloudEventParts(attributes, data);
     }
@@ -125,7 +131,8 @@ final class CloudEventJson {
             json.writeStartObject();
             event.attributes().forEach((name, value) -> writeAttribute(name, value, json));
             if (event.data() != null) {
-                writeData(event.data(), isJson(event.attributes()), json);
+                boolean isUtf8 = !Charsets.namesOther(event.text(CloudEventParts.DATA_CONTENT_TYPE));
+                writeData(event.data(), isUtf8 && isJson(event.attributes()), json);
             }
             json.writeEndObject();
         }

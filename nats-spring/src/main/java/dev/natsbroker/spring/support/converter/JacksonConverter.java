@@ -91,6 +91,11 @@ public final class JacksonConverter implements PayloadConverter {
     }
 
     @Override
+    public Object fromPayload(Payload payload, Type type) {
+        return read(Charsets.toUtf8(payload), type);
+    }
+
+    @Override
     public Object read(byte[] payload, Type type) {
         ValueClass valueClass = unknownValueClass(type);
         return valueClass == null

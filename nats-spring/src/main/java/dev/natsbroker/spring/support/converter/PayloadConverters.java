@@ -83,7 +83,7 @@ public final class PayloadConverters {
 
     /**
      * Converts {@code value} to the payload of a message whose sender has named a content type. A Spring {@code MessageConverter} bean for that
-     * type writes a value that would otherwise be JSON.
+     * type writes a value that would otherwise be JSON. Text and JSON are written in the charset that it names.
      *
      * @throws PayloadConversionException if no converter supports it
      */
@@ -99,7 +99,16 @@ public final class PayloadConverters {
                 return payload;
             }
         }
-        return required(writer, plain).toPayload(writer instanceof JacksonConverter ? value : plain);
+        Payload written = required(writer, plain).toPayload(writer instanceof JacksonConverter ? value : plain);
+        return Charsets.namesOther(contentType) && writesUtf8(writer)
+                ? new Payload(Charsets.fromUtf8(written.bytes(), contentType), written.contentType())
+                : written;
+    }
+
+    private static boolean writesUtf8(@Nullable PayloadConverter writer) {
+        return writer instanceof TextConverter
+                || writer instanceof JacksonConverter
+                || writer instanceof JsonFirstConverter;
     }
 
     /**

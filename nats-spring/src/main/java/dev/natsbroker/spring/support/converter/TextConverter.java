@@ -4,7 +4,7 @@ import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Converts strings to and from UTF-8. Any payload can be read as a string. */
+/** Converts strings to and from UTF-8. Any payload can be read as a string, unless its content type names another charset. */
 final class TextConverter implements PayloadConverter {
     static final String TEXT = "text/plain";
 
@@ -28,6 +28,11 @@ final class TextConverter implements PayloadConverter {
     @Override
     public byte[] write(Object value) {
         return value.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public Object fromPayload(Payload payload, Type type) {
+        return read(Charsets.toUtf8(payload), type);
     }
 
     @Override

@@ -8,6 +8,8 @@ import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.support.converter.PayloadFormats;
 import dev.natsbroker.spring.support.converter.SchemaWait;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +25,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Converts Protobuf messages, Avro records and CloudEvents for Spring Cloud Function with the application's {@link PayloadConverters}, so that
- * bindings send and read what templates and listeners do. It leaves all other types to the converters after it. Thread-safe.
+ * bindings send and read what templates and listeners do. It also converts {@linkplain OtherCharsets text that is not
+ * UTF-8}, and leaves the rest to the converters after it. Thread-safe.
  */
 public final class FormatsMessageConverter implements SmartMessageConverter, MessageConverterHelper {
     private final SingletonSupplier<PayloadConverters> converters;
@@ -35,20 +38,28 @@ public final class FormatsMessageConverter implements SmartMessageConverter, Mes
 
     @Override
     public @Nullable Object fromMessage(Message<?> message, Class<?> type, @Nullable Object conversionHint) {
-        return fromMessage(message, type);
+        return read(
+                message,
+                type,
+                conversionHint instanceof ParameterizedType hint && hint.getRawType() == type ? hint : type);
     }
 
     @Override
     public @Nullable Object fromMessage(Message<?> message, Class<?> type) {
+        return read(message, type, type);
+    }
+
+    private @Nullable Object read(Message<?> message, Class<?> type, Type generic) {
         UnpackedData.note(message);
-        Payload payload = PayloadFormats.hasFormat(type) ? ReceivedPayloads.of(message) : null;
+        boolean hasFormat = PayloadFormats.hasFormat(type);
+        Payload payload = hasFormat ? ReceivedPayloads.of(message) : OtherCharsets.payloadOf(message, type);
         if (payload == null) {
             return null;
         }
         try {
-            return converters.obtain().<Object>read(payload, type);
+            return converters.obtain().<Object>read(payload, generic);
         } catch (PayloadConversionException e) {
-            if (isJson(payload) && mayBeJson(type)) {
+            if (hasFormat && isJson(payload) && mayBeJson(type)) {
                 return null; // Spring Cloud Function's mapper is more lenient
             }
             throw new UnreadableFormatException(e, ReceivedPayloads.originalOf(message));
@@ -87,7 +98,7 @@ public final class FormatsMessageConverter implements SmartMessageConverter, Mes
     @Override
     public @Nullable Message<?> toMessage(Object value, @Nullable MessageHeaders headers) {
         if (!PayloadFormats.hasFormat(value.getClass())) {
-            return null;
+            return headers == null ? null : textMessage(value, headers);
         }
         Map<String, Object> given = headers == null ? new HashMap<>() : new HashMap<>(headers);
         given.remove(ConvertedHeaders.PAYLOAD_ID);
@@ -95,6 +106,13 @@ public final class FormatsMessageConverter implements SmartMessageConverter, Mes
         return PayloadFormats.isCloudEvent(value.getClass())
                 ? eventMessage(converters.obtain().write(value), given)
                 : recordMessage(value, given);
+    }
+
+    private @Nullable Message<?> textMessage(Object value, MessageHeaders headers) {
+        String contentType = OtherCharsets.contentTypeFor(value, headers);
+        return contentType == null
+                ? null
+                : message(converters.obtain().write(value, contentType), contentType, new HashMap<>(headers));
     }
 
     /** A binding's content type is JSON unless it names one, so JSON stands for the format of the value. */

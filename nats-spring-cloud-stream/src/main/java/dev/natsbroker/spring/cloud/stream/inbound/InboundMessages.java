@@ -7,6 +7,7 @@ import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.JetStreamInboundMessage;
 import dev.natsbroker.spring.listener.method.ListenerMessage;
+import dev.natsbroker.spring.support.converter.Charsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,12 +62,19 @@ final class InboundMessages {
             Map<String, Object> own = mapped(new JetStreamInboundMessage(message, null, ack).getHeaders());
             batch.addMessage(payloads.add(message), own);
             if (own.containsKey(MessageHeaders.CONTENT_TYPE)) {
-                root.putIfAbsent(MessageHeaders.CONTENT_TYPE, own.get(MessageHeaders.CONTENT_TYPE));
+                root.putIfAbsent(MessageHeaders.CONTENT_TYPE, withoutCharset(own.get(MessageHeaders.CONTENT_TYPE)));
             }
         }
         root.putAll(more);
         root.forEach(batch::addRootHeader);
         return batch.build();
+    }
+
+    /** A charset applies to its own message only. */
+    private static Object withoutCharset(Object contentType) {
+        return contentType instanceof String text && Charsets.namesOther(text)
+                ? text.substring(0, text.indexOf(';'))
+                : contentType;
     }
 
     private static Map<String, Object> acknowledgement(Ack ack) {
