@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.debezium;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.StreamMessageSpec;
 import io.nats.client.api.PublishAck;
@@ -17,7 +18,6 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the messages of one run of an engine, once each and in the order of each subject. Used by one thread at a time; calls block.
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * these changes is first compared with the last message on its subject.
  */
 final class ChangePublisher {
-    private static final Logger log = LoggerFactory.getLogger(ChangePublisher.class);
+    private static final Logger log = OneLineLogger.of(ChangePublisher.class);
 
     /** The most messages that are published before the position is saved. */
     static final int BATCH_MAX = 2048;

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.debezium;
 
 import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.debezium.resync.Markers;
 import dev.natsbroker.spring.lock.NatsLock;
 import io.debezium.engine.StopEngineException;
@@ -17,14 +18,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.BackOffExecution;
 import org.springframework.util.backoff.ExponentialBackOff;
 
 /** Runs a source whenever this instance has its lock, and starts it again after a failure, until it is stopped. Has a thread of its own. */
 final class SourceRunner implements Runnable {
-    private static final Logger log = LoggerFactory.getLogger(SourceRunner.class);
+    private static final Logger log = OneLineLogger.of(SourceRunner.class);
     private static final Duration LOCK_WAIT = Duration.ofSeconds(10);
     private static final BackOff BACK_OFF = new ExponentialBackOff(250, 2);
 

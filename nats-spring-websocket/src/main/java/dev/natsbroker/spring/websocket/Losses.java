@@ -1,13 +1,13 @@
 package dev.natsbroker.spring.websocket;
 
+import dev.natsbroker.spring.OneLineLogger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Counts lost messages, and logs them in sums, since an outage loses many. Thread-safe. */
 final class Losses {
 
-    private static final Logger log = LoggerFactory.getLogger(Losses.class);
+    private static final Logger log = OneLineLogger.of(Losses.class);
 
     private final String what;
     private final AtomicLong total = new AtomicLong();

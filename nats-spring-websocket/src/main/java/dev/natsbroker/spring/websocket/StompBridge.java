@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.websocket;
 
 import dev.natsbroker.spring.FreshThreads;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +11,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.SmartLifecycle;
 import tools.jackson.databind.json.JsonMapper;
@@ -24,7 +24,7 @@ final class StompBridge implements SmartLifecycle, SmartInitializingSingleton {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
     private static final int HEARTBEATS_PER_TIMEOUT = 3;
-    private static final Logger log = LoggerFactory.getLogger(StompBridge.class);
+    private static final Logger log = OneLineLogger.of(StompBridge.class);
 
     private final InstanceLink link;
     private final StompSubjects subjects;

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.avro;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -24,7 +25,6 @@ import org.apache.avro.specific.SpecificData;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.ConcurrentReferenceHashMap.ReferenceType;
 
@@ -33,7 +33,7 @@ import org.springframework.util.ConcurrentReferenceHashMap.ReferenceType;
  * is held during a request. Thread-safe.
  */
 public final class BucketSchemaRegistry implements SchemaRegistry {
-    private static final Logger log = LoggerFactory.getLogger(BucketSchemaRegistry.class);
+    private static final Logger log = OneLineLogger.of(BucketSchemaRegistry.class);
 
     /** For this many intervals of {@link #restore}, a new bucket may still lack the schemas of running senders. */
     private static final int INTERVALS_TO_FILL = 3;

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.callout;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.listener.AsyncResults;
 import dev.natsbroker.spring.listener.ExpiringRequests;
 import dev.natsbroker.spring.listener.ListenerExecutionException;
@@ -16,12 +17,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.messaging.Message;
 
 /** Passes a server's authorization request to the callout method and returns the signed response. Thread-safe. */
 final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler, ExpiringRequests {
-    private static final Logger log = LoggerFactory.getLogger(CalloutHandler.class);
+    private static final Logger log = OneLineLogger.of(CalloutHandler.class);
 
     /** Header that carries the public curve key of a server that encrypts its request. */
     private static final String XKEY_HEADER = "Nats-Server-Xkey";

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.client;
 
 import dev.natsbroker.spring.FreshThreads;
+import dev.natsbroker.spring.OneLineLogger;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks that may block, on as few threads as possible. Those suffice while they make progress, so a burst of tasks does not create a thread
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * their number is doubled. Up to a limit, the same happens if they start few tasks. Threads terminate when idle. Thread-safe.
  */
 public final class GrowingThreads implements Executor {
-    private static final Logger log = LoggerFactory.getLogger(GrowingThreads.class);
+    private static final Logger log = OneLineLogger.of(GrowingThreads.class);
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
     /** If a thread starts fewer tasks during one check, those are blocking briefly. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.client;
 
 import dev.natsbroker.spring.FreshThreads;
+import dev.natsbroker.spring.OneLineLogger;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import io.nats.client.ForceReconnectOptions;
@@ -19,14 +20,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the readers of one connection, and reconnects when one has ended without a successor. The client library notices only I/O errors: after
  * anything else the connection stays "connected", and nothing arrives. Thread-safe.
  */
 public final class ReaderWatch extends AbstractExecutorService {
-    private static final Logger log = LoggerFactory.getLogger(ReaderWatch.class);
+    private static final Logger log = OneLineLogger.of(ReaderWatch.class);
 
     /** How long the client library has to react to the end of a reader by itself. */
     private static final Duration GRACE = Duration.ofSeconds(2);

@@ -1,13 +1,13 @@
 package dev.natsbroker.spring.client;
 
+import dev.natsbroker.spring.OneLineLogger;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs a task on an executor after each trigger, but never concurrently. Triggers during a run cause one more run. Thread-safe. */
 public final class SerialTask {
-    private static final Logger log = LoggerFactory.getLogger(SerialTask.class);
+    private static final Logger log = OneLineLogger.of(SerialTask.class);
 
     private final Executor executor;
     private final Runnable task;

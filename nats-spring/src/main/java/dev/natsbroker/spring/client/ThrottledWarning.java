@@ -1,18 +1,18 @@
 package dev.natsbroker.spring.client;
 
 import dev.natsbroker.spring.NatsScheduler;
+import dev.natsbroker.spring.OneLineLogger;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A warning that may be due for every message. The first is logged at once, and of those that follow the last one every few seconds. Thread-safe. */
 public final class ThrottledWarning {
     public static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    private static final Logger log = LoggerFactory.getLogger(ThrottledWarning.class);
+    private static final Logger log = OneLineLogger.of(ThrottledWarning.class);
 
     private final ReentrantLock lock = new ReentrantLock();
 

@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.kv;
 
 import dev.natsbroker.spring.NatsException;
-import org.slf4j.LoggerFactory;
+import dev.natsbroker.spring.OneLineLogger;
 
 /**
  * Callback for the changes of a bucket. Invoked for one change at a time, in order, on a client library thread; it may block.
@@ -19,6 +19,6 @@ public interface BucketWatcher<T> {
 
     /** Called when a value cannot be decoded, {@link #onEntry} throws, or the watch cannot resume. The watch keeps retrying. */
     default void onError(NatsException error) {
-        LoggerFactory.getLogger(BucketWatcher.class).error("Watch of a bucket: {}", error.getMessage(), error);
+        OneLineLogger.of(BucketWatcher.class).error("Watch of a bucket: {}", error.getMessage(), error);
     }
 }

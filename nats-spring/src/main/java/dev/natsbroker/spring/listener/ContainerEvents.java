@@ -1,11 +1,11 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.event.NatsListenerEvent;
 import dev.natsbroker.spring.event.NatsListenerEvent.Type;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
@@ -13,7 +13,7 @@ import org.springframework.context.ApplicationEventPublisher;
  * Thread-safe.
  */
 final class ContainerEvents {
-    private static final Logger log = LoggerFactory.getLogger(ContainerEvents.class);
+    private static final Logger log = OneLineLogger.of(ContainerEvents.class);
 
     private final AtomicReference<@Nullable Throwable> foundAtStart = new AtomicReference<>();
     private volatile @Nullable ApplicationEventPublisher publisher;

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.listener.ListenerObservation.Processing;
 import dev.natsbroker.spring.listener.ListenerObservation.Scope;
@@ -11,14 +12,13 @@ import io.nats.client.Message;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Processes one message of a core listener: invokes the handler, then sends its result or handles its failure. No exception propagates, so
  * that the next message is processed.
  */
 final class CoreMessageProcessor {
-    private static final Logger log = LoggerFactory.getLogger(CoreMessageProcessor.class);
+    private static final Logger log = OneLineLogger.of(CoreMessageProcessor.class);
 
     private final NatsListenerContainer container;
     private final ListenerInvoker invoker;

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener;
 
 import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.OneLineLogger;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -13,7 +14,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Limits the number of messages that a listener processes concurrently, and assigns them to threads. The receiving thread blocks until a slot
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * processes messages itself. A message occupies its slot until its asynchronous result completes.
  */
 final class HandlerSlots {
-    private static final Logger log = LoggerFactory.getLogger(HandlerSlots.class);
+    private static final Logger log = OneLineLogger.of(HandlerSlots.class);
 
     private final String id;
     private final int concurrency;

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
@@ -16,11 +17,10 @@ import java.lang.reflect.Type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Sends the return values of listeners to the requester, or to the {@code @SendTo} subjects. Thread-safe. */
 final class Replies {
-    private static final Logger log = LoggerFactory.getLogger(Replies.class);
+    private static final Logger log = OneLineLogger.of(Replies.class);
     private static final int DESCRIPTION_LENGTH_MAX = 1000;
     private static final byte[] EMPTY = {};
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.OneLineLogger;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,7 +11,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@link ExpiringRequests} that wait for a slot, in one run of a listener. The newest goes first: in the order of arrival, a long backlog makes
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * slots. Thread-safe.
  */
 final class RequestBacklog {
-    private static final Logger log = LoggerFactory.getLogger(RequestBacklog.class);
+    private static final Logger log = OneLineLogger.of(RequestBacklog.class);
 
     private final String id;
     private final CoreListenerOptions options;

@@ -1,19 +1,19 @@
 package dev.natsbroker.spring.lock;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.kv.RevisionMismatchException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One acquisition of a lock. {@code changing} is held while the key is renewed or deleted, so that a renewal never comes after
  * the release.
  */
 final class Lease {
-    private static final Logger log = LoggerFactory.getLogger(Lease.class);
+    private static final Logger log = OneLineLogger.of(Lease.class);
 
     private final NatsLockRegistry registry;
     private final String name;

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.lock;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.kv.BucketEntry;
 import dev.natsbroker.spring.kv.BucketWatch;
@@ -15,11 +16,10 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The key that represents a lock on the server; it exists while the lock is held. Used by the thread that holds the local lock; calls block. */
 final class LockKey {
-    private static final Logger log = LoggerFactory.getLogger(NatsLock.class);
+    private static final Logger log = OneLineLogger.of(NatsLock.class);
 
     private final NatsLockRegistry registry;
     private final String name;

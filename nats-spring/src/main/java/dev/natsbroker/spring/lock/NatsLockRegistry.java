@@ -2,6 +2,7 @@ package dev.natsbroker.spring.lock;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.kv.KeyValueBucket;
 import dev.natsbroker.spring.kv.KeyValueOperations;
@@ -19,7 +20,6 @@ import java.util.concurrent.Future;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.util.Assert;
 
@@ -45,7 +45,7 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
     /** Name of the default bucket. */
     public static final String DEFAULT_BUCKET = "locks";
 
-    private static final Logger log = LoggerFactory.getLogger(NatsLockRegistry.class);
+    private static final Logger log = OneLineLogger.of(NatsLockRegistry.class);
     private static final Duration MARKER = Duration.ofMinutes(1);
 
     private final KeyValueOperations keyValue;

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.object;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.bucket.BucketTarget;
 import dev.natsbroker.spring.client.ErrorCodes;
 import io.nats.client.JetStream;
@@ -27,7 +28,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.Assert;
 
@@ -40,7 +40,7 @@ import org.springframework.util.Assert;
 public final class ObjectUpload {
     public static final int CHUNK_BYTES = NatsObjectStoreUtil.DEFAULT_CHUNK_SIZE;
 
-    private static final Logger log = LoggerFactory.getLogger(ObjectUpload.class);
+    private static final Logger log = OneLineLogger.of(ObjectUpload.class);
 
     private final ObjectStore store;
     private final BucketTarget target;

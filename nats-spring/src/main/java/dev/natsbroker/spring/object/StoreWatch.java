@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.object;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.bucket.BucketTarget;
 import dev.natsbroker.spring.bucket.ResumingWatch;
 import io.nats.client.Connection;
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Watches the objects of a store. Callbacks may fail, and may close the watch.
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * itself.
  */
 final class StoreWatch extends ResumingWatch implements ObjectWatch {
-    private static final Logger log = LoggerFactory.getLogger(StoreWatch.class);
+    private static final Logger log = OneLineLogger.of(StoreWatch.class);
 
     private final ObjectStoreTemplate template;
     private final String bucket;

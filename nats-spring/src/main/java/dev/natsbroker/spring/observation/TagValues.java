@@ -1,17 +1,17 @@
 package dev.natsbroker.spring.observation;
 
+import dev.natsbroker.spring.OneLineLogger;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Limits the values of one tag, because a registry keeps a timer for each of them for ever. The first values stay, and all later ones become
  * {@code other}. Thread-safe.
  */
 final class TagValues {
-    private static final Logger log = LoggerFactory.getLogger(TagValues.class);
+    private static final Logger log = OneLineLogger.of(TagValues.class);
     private static final String OTHER = "other";
 
     /** Enough for the names that an application declares. */

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.outbox.table.NewRow;
 import dev.natsbroker.spring.outbox.table.Tables;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 
 /**
@@ -24,7 +24,7 @@ import org.springframework.dao.DataAccessException;
  */
 final class LateRows {
 
-    private static final Logger log = LoggerFactory.getLogger(JdbcOutbox.class);
+    private static final Logger log = OneLineLogger.of(JdbcOutbox.class);
     private static final long MAX_BYTES = 64L * 1024 * 1024;
     private static final int OVERHEAD_BYTES = 512;
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofSeconds(1);

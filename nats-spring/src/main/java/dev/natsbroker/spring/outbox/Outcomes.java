@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.OneLineLogger;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -10,14 +11,13 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Outcomes that the table does not show yet. They are kept while the database is away, so that stored rows are not published again. Owned by
  * the relay's thread; late outcomes arrive on others.
  */
 final class Outcomes {
-    private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
+    private static final Logger log = OneLineLogger.of(OutboxRelay.class);
     private static final Duration BETWEEN_WARNINGS = Duration.ofSeconds(30);
 
     private record OfKey(long keyHash, Outcome outcome) {}

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.outbox.table.OutboxRow;
@@ -13,11 +14,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The work of a relay from one start to its stop. Owned by the relay's thread; {@link #stop} is called by another. */
 final class RelayLoop implements Runnable {
-    private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
+    private static final Logger log = OneLineLogger.of(OutboxRelay.class);
 
     /** Keeps an instance with many commits from polling after each of them. */
     private static final Duration AFTER_REFUSAL = Duration.ofMillis(3);

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.outbox.Wakeup.OwnRow;
 import dev.natsbroker.spring.outbox.table.Joined;
 import dev.natsbroker.spring.outbox.table.NewRow;
@@ -8,7 +9,6 @@ import dev.natsbroker.spring.outbox.table.Tables;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -17,7 +17,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Writes a row in the way that the calling thread's transaction allows, and never with a second connection. Thread-safe. */
 final class RowWriter {
 
-    private static final Logger log = LoggerFactory.getLogger(JdbcOutbox.class);
+    private static final Logger log = OneLineLogger.of(JdbcOutbox.class);
 
     private final OutboxDatabase database;
     private final Function<Tables, OutboxRows> rows;

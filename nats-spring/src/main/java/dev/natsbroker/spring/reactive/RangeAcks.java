@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.pull.PackedMessage;
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -11,14 +12,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gathers the acknowledgements that a fast subscriber makes on the emitting thread, and sends them as ranges. A timer sends them if the subscriber
  * blocks. Thread-safe.
  */
 final class RangeAcks {
-    private static final Logger log = LoggerFactory.getLogger(RangeAcks.class);
+    private static final Logger log = OneLineLogger.of(RangeAcks.class);
     private static final ThreadLocal<@Nullable RangeAcks> CURRENT = new ThreadLocal<>();
     private static final Duration DELAY_MAX = Duration.ofMillis(2);
 

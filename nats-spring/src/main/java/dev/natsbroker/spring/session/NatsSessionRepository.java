@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.session;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.InvalidNameException;
 import dev.natsbroker.spring.bucket.KeyTokens;
@@ -14,7 +15,6 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.serializer.support.SerializationDelegate;
 import org.springframework.session.MapSession;
 import org.springframework.session.SessionRepository;
@@ -31,7 +31,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
     /** Name of the default bucket. */
     public static final String DEFAULT_BUCKET = "sessions";
 
-    private static final Logger log = LoggerFactory.getLogger(NatsSessionRepository.class);
+    private static final Logger log = OneLineLogger.of(NatsSessionRepository.class);
     private static final Duration MARKER = Duration.ofSeconds(10);
 
     private final KeyValueOperations keyValue;

@@ -1,17 +1,17 @@
 package dev.natsbroker.spring.transaction;
 
+import dev.natsbroker.spring.OneLineLogger;
 import io.nats.client.Message;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /** The messages of one transaction. Owned by the transaction's thread. */
 final class AfterCommit implements TransactionSynchronization {
-    private static final Logger log = LoggerFactory.getLogger(AfterCommit.class);
+    private static final Logger log = OneLineLogger.of(AfterCommit.class);
 
     private final MessagePort port;
     private final PublishFailureListener listener;

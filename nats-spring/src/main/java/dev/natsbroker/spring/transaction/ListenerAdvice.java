@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.transaction;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.result.ResultType;
 import java.lang.reflect.Method;
 import java.util.concurrent.Callable;
@@ -10,7 +11,6 @@ import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
@@ -27,7 +27,7 @@ public final class ListenerAdvice {
     /** For a method whose advice does not matter, or is not known. An inbox begins its transaction around the whole call. */
     public static final ListenerAdvice NONE = new ListenerAdvice("", false, null, false, false);
 
-    private static final Logger log = LoggerFactory.getLogger(ListenerAdvice.class);
+    private static final Logger log = OneLineLogger.of(ListenerAdvice.class);
 
     /** With pauses of up to 2, 4, … 512 ms between them, as many contenders as a pool has connections get their turn. */
     private static final int TRIES_AFTER_CONFLICTS = 10;

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.debezium.decoding;
 
+import dev.natsbroker.spring.OneLineLogger;
 import io.debezium.config.CommonConnectorConfig.EventConvertingFailureHandlingMode;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.relational.Column;
@@ -15,11 +16,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decodes the rows of one version of a table, from the texts of the log or the values of a query. Thread-safe. */
 final class RowDecoder {
-    private static final Logger log = LoggerFactory.getLogger(RowDecoder.class);
+    private static final Logger log = OneLineLogger.of(RowDecoder.class);
 
     /** The SQL states of connection, login, resources, shutdown and permission, which say nothing about a value. */
     private static final Pattern TRANSIENT = Pattern.compile("(08|28|53|57)...|42501");

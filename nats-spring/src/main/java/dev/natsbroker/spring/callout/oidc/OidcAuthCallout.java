@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.callout.oidc;
 
 import com.nimbusds.jose.jwk.source.RateLimitReachedException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.callout.AuthCallout;
 import dev.natsbroker.spring.callout.AuthDecision;
 import dev.natsbroker.spring.callout.AuthRequest;
@@ -11,7 +12,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.security.oauth2.core.OAuth2Error;
 import org.springframework.security.oauth2.jwt.BadJwtException;
@@ -27,7 +27,7 @@ import org.springframework.security.oauth2.jwt.JwtValidationException;
  * @since 0.2.0
  */
 public final class OidcAuthCallout {
-    private static final Logger log = LoggerFactory.getLogger(OidcAuthCallout.class);
+    private static final Logger log = OneLineLogger.of(OidcAuthCallout.class);
 
     private final JwtDecoder decoder;
     private final ClaimsMapping mapping;

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core.connection;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.wire.ConnectionName;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.Connection;
@@ -17,7 +18,6 @@ import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs the errors that the client library reports and retains the last exception: the exception of {@code Nats.connect} only says that
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * the log. Thread-safe.
  */
 public final class ConnectionErrors implements ErrorListener, ConnectionName {
-    private static final Logger log = LoggerFactory.getLogger(ConnectionEvents.LOGGER);
+    private static final Logger log = OneLineLogger.of(ConnectionEvents.LOGGER);
     private static final Pattern LOGIN_ERROR =
             Pattern.compile("(?i)authorization violation|^user authentication|^account authentication expired");
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.listener.ListenerTimeoutException;
 import dev.natsbroker.spring.listener.jetstream.handling.Interrupts;
 import dev.natsbroker.spring.listener.jetstream.handling.RepeatedMessagesException;
@@ -21,7 +22,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls a handler until each message of one batch has succeeded or failed. Without a rollback that is one call. After a rollback the handler
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>Owned by the worker's thread.
  */
 final class BatchRun {
-    private static final Logger log = LoggerFactory.getLogger(BatchRun.class);
+    private static final Logger log = OneLineLogger.of(BatchRun.class);
 
     /** If this many messages fail alone before anything succeeds, the cause is probably not in the messages. */
     private static final int SUSPICIOUS_FAILURES = 4;

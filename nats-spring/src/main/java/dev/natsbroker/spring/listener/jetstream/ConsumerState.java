@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.jetstream.handling.AckFloor;
@@ -20,11 +21,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What {@link Handling} keeps apart for each consumer of a listener, because sequences repeat among partitions and each can fail alone. Thread-safe. */
 final class ConsumerState implements HeldPack.Receiver<ListenerDelivery> {
-    private static final Logger log = LoggerFactory.getLogger(ConsumerState.class);
+    private static final Logger log = OneLineLogger.of(ConsumerState.class);
 
     private final ListenerSettings settings;
     private final boolean acknowledged;

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
 import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetter;
 import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterPart;
@@ -23,13 +24,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Applies the error handler's decision to a failed delivery. Thread-safe; publishing a dead letter blocks. */
 final class Failures {
     static final String REMEDY = "Remove the cause, set a dead letter subject, or delete those messages";
 
-    private static final Logger log = LoggerFactory.getLogger(Failures.class);
+    private static final Logger log = OneLineLogger.of(Failures.class);
 
     private static final List<Class<? extends Throwable>> RETRY_LATER = List.of(RetryLaterException.class);
 

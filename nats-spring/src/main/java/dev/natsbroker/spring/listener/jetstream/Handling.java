@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.listener.jetstream.ConsumerState.Admission;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.DeliveryQueue;
@@ -22,7 +23,6 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The queue of messages between a source and the handlers, and the worker threads that process it.
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe: one thread of each source enqueues, the workers dequeue, and the owner's lock guards state changes.
  */
 final class Handling implements Worker.WorkerListener {
-    private static final Logger log = LoggerFactory.getLogger(Handling.class);
+    private static final Logger log = OneLineLogger.of(Handling.class);
     private static final Duration AFTER_INTERRUPT = Duration.ofMillis(500);
 
     private final ListenerSettings settings;

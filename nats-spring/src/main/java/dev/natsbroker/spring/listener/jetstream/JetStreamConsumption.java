@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.RoundTrips;
 import dev.natsbroker.spring.listener.jetstream.consumer.ClaimedMethods;
@@ -29,11 +30,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One run of a container, from start to stop: its consumers, their received messages and the worker threads. Single-use; thread-safe. */
 final class JetStreamConsumption {
-    private static final Logger log = LoggerFactory.getLogger(JetStreamConsumption.class);
+    private static final Logger log = OneLineLogger.of(JetStreamConsumption.class);
     private static final Duration NOTHING_RUNS = Duration.ofSeconds(1);
     private static final Duration HANDLERS_POLL = Duration.ofMillis(10);
     private static final long TICK_MILLIS_MAX = 1_000;

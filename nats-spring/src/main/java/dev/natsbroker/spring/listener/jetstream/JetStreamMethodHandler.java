@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.jetstream.outbound.Result;
 import dev.natsbroker.spring.listener.jetstream.outbound.ResultPublisher;
@@ -29,7 +30,6 @@ import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Invokes a method for each message. It waits for an asynchronous result, and publishes the result before the message is acknowledged.
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class JetStreamMethodHandler implements JetStreamMessageHandler {
-    private static final Logger log = LoggerFactory.getLogger(JetStreamMethodHandler.class);
+    private static final Logger log = OneLineLogger.of(JetStreamMethodHandler.class);
 
     /** The results of a collection's first message are numbered from 1000, and so on. So a further subject in a later release changes no id. */
     private static final int NUMBERS_PER_MESSAGE = 1000;

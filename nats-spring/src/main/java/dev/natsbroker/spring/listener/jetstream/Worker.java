@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.core.CallPublishes;
 import dev.natsbroker.spring.core.NatsTimeoutException;
@@ -31,11 +32,10 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Takes deliveries from the queue and calls the handler, on a thread of its own. */
 final class Worker implements Runnable {
-    private static final Logger log = LoggerFactory.getLogger(Worker.class);
+    private static final Logger log = OneLineLogger.of(Worker.class);
     private static final int CONFIRMATIONS = 3;
 
     private final ListenerSettings settings;

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.kv;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.bucket.ResumingWatch;
 import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -33,7 +34,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Watches a bucket and calls a handler for each change, one at a time and in order. The watch resumes where it left off after a connection
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class KeyValueListenerContainer extends AbstractNatsListenerContainer {
-    private static final Logger log = LoggerFactory.getLogger(KeyValueListenerContainer.class);
+    private static final Logger log = OneLineLogger.of(KeyValueListenerContainer.class);
 
     private final KeyValueListenerOptions options;
     private final ListenerInvoker invoker;

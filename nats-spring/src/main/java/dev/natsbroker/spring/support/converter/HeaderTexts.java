@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.support.converter;
 
+import dev.natsbroker.spring.OneLineLogger;
 import java.net.URI;
 import java.net.URL;
 import java.nio.charset.Charset;
@@ -24,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.MimeType;
 import org.springframework.util.ObjectUtils;
 
@@ -36,7 +36,7 @@ import org.springframework.util.ObjectUtils;
  */
 @API(status = API.Status.INTERNAL)
 public final class HeaderTexts {
-    private static final Logger log = LoggerFactory.getLogger(HeaderTexts.class);
+    private static final Logger log = OneLineLogger.of(HeaderTexts.class);
 
     private static final List<Class<?>> WRITTEN_BY_TO_STRING = List.of(
             UUID.class,

@@ -1,11 +1,11 @@
 package dev.natsbroker.spring.support.converter;
 
+import dev.natsbroker.spring.OneLineLogger;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets a receiver wait in place for the schema of an incoming payload. The code that converts such a payload marks an outage, and only a marked
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class SchemaWait {
-    private static final Logger log = LoggerFactory.getLogger(SchemaWait.class);
+    private static final Logger log = OneLineLogger.of(SchemaWait.class);
     private static final long PAUSE_MILLIS = 1_000;
     private static final long STOP_CHECK_MILLIS = 50;
 

@@ -1,14 +1,16 @@
 package dev.natsbroker.spring.cloud.stream.outbound;
 
+import dev.natsbroker.spring.OneLine;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.StreamMessageSpec;
 import dev.natsbroker.spring.support.ObservedFuture;
 import io.nats.client.impl.Headers;
+import java.io.PrintWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.integration.support.ErrorMessageStrategy;
 import org.springframework.integration.support.ErrorMessageUtils;
 import org.springframework.messaging.Message;
@@ -17,7 +19,7 @@ import org.springframework.messaging.MessageDeliveryException;
 
 /** Publishes to a stream without waiting for the acknowledgement; failures go to the error channel. Thread-safe. */
 final class AsyncPublisher implements Publisher {
-    private static final Logger log = LoggerFactory.getLogger(AsyncPublisher.class);
+    private static final Logger log = OneLineLogger.of(AsyncPublisher.class);
 
     private final JetStreamOperations jetStream;
     private final Unconfirmed unconfirmed;
@@ -67,12 +69,31 @@ final class AsyncPublisher implements Publisher {
                     cause);
             return;
         }
-        MessageDeliveryException error = new MessageDeliveryException(
+        MessageDeliveryException error = new DeliveryException(
                 message, "Message to '" + subject + "' was not stored, or the outcome is unknown", cause);
         try {
             errors.send(strategy.buildErrorMessage(error, ErrorMessageUtils.getAttributeAccessor(message, message)));
         } catch (RuntimeException e) {
             log.error("The error channel failed to handle a failed publish to '{}': {}", subject, cause, e);
+        }
+    }
+
+    /** Spring Integration logs what this prints, which quotes the message. Error handlers get the original cause. */
+    private static final class DeliveryException extends MessageDeliveryException {
+        private static final long serialVersionUID = 1L;
+
+        DeliveryException(Message<?> message, String description, Throwable cause) {
+            super(message, description, cause);
+        }
+
+        @Override
+        public void printStackTrace(PrintWriter out) {
+            Throwable shown = OneLine.of(this);
+            if (shown == this) {
+                super.printStackTrace(out);
+            } else {
+                shown.printStackTrace(out);
+            }
         }
     }
 }

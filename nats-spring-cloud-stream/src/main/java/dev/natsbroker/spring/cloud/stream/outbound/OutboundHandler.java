@@ -2,6 +2,7 @@ package dev.natsbroker.spring.cloud.stream.outbound;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.NatsScheduler;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.Retries;
 import dev.natsbroker.spring.cloud.stream.binding.CurrentInput;
 import dev.natsbroker.spring.cloud.stream.binding.OutputFailures;
@@ -15,7 +16,6 @@ import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.cloud.stream.binder.BinderHeaders;
 import org.springframework.integration.handler.AbstractMessageHandler;
 import org.springframework.integration.support.management.ManageableLifecycle;
@@ -24,7 +24,7 @@ import org.springframework.util.backoff.FixedBackOff;
 
 /** Publishes the messages of an output binding. Thread-safe. */
 final class OutboundHandler extends AbstractMessageHandler implements ManageableLifecycle {
-    private static final Logger log = LoggerFactory.getLogger(OutboundHandler.class);
+    private static final Logger log = OneLineLogger.of(OutboundHandler.class);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     private final OutboundSubject subject;

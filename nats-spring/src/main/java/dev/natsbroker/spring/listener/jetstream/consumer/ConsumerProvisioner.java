@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.ConfigurationWriter;
 import dev.natsbroker.spring.client.ConfigurationWriter.Step;
 import dev.natsbroker.spring.client.ErrorCodes;
@@ -33,13 +34,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Ensures that a listener's consumer exists and matches its settings. Thread-safe; calls block. */
 public final class ConsumerProvisioner extends ConsumerProvisioning<ListenerConsumer> {
     public static final Duration PUSH_HEARTBEAT = Duration.ofSeconds(5);
 
-    private static final Logger log = LoggerFactory.getLogger(ConsumerProvisioner.class);
+    private static final Logger log = OneLineLogger.of(ConsumerProvisioner.class);
     private static final Duration OPTIONAL_REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
     private final Connection connection;

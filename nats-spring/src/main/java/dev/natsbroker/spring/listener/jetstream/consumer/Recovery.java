@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.consumer;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import io.nats.client.Connection;
 import java.time.Duration;
@@ -11,14 +12,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recovers a consumption that has lost its consumer or failed to start. Retries until it consumes or is paused or stopped, and reports the
  * failure reason. Thread-safe; one thread retries at a time and may block on the server.
  */
 public final class Recovery {
-    private static final Logger log = LoggerFactory.getLogger(Recovery.class);
+    private static final Logger log = OneLineLogger.of(Recovery.class);
 
     private final String listener;
     private final String source;

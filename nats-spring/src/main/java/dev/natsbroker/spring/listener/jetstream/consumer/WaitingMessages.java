@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream.consumer;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.listener.jetstream.consumer.SubjectOwners.Owner;
 import dev.natsbroker.spring.partition.ReadOrder;
 import io.nats.client.Message;
@@ -23,7 +24,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The messages that a consumer delivers to this instance, although only another release has asked for them. They are returned to the server
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. The lock lets one thread at a time return them.
  */
 public final class WaitingMessages {
-    private static final Logger log = LoggerFactory.getLogger(WaitingMessages.class);
+    private static final Logger log = OneLineLogger.of(WaitingMessages.class);
     private static final Duration STEP = Duration.ofMillis(20);
     private static final Duration HOLD_MAX = Duration.ofSeconds(1);
     private static final Duration QUIET_MAX = Duration.ofMinutes(1);

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.deadletter;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.listener.jetstream.outbound.ConfirmedPublisher;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
@@ -15,11 +16,10 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Stores the dead letters of one subject. Calls block. Thread-safe. */
 public final class DeadLetterSender {
-    private static final Logger log = LoggerFactory.getLogger(DeadLetterSender.class);
+    private static final Logger log = OneLineLogger.of(DeadLetterSender.class);
 
     private final String template;
     private final ConfirmedPublisher publisher;

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream.deadletter;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.ErrorCodes;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.source.Inbound;
@@ -25,7 +26,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Dead-letters messages that have reached max deliver, which the server reports with an advisory. Only one of the instances that share a
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Runs on its own dispatcher thread.
  */
 public final class MaxDeliveriesWatch {
-    private static final Logger log = LoggerFactory.getLogger(MaxDeliveriesWatch.class);
+    private static final Logger log = OneLineLogger.of(MaxDeliveriesWatch.class);
     private static final String SUBJECT = "$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.";
 
     private final Connection connection;

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.handling;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.transaction.TransactionOutcomes;
@@ -19,7 +20,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A delivered message and its acknowledgement state. It is settled once; the first caller wins.
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. The lock orders a progress signal before the final acknowledgement: sent after a delayed nak, it would shift the redelivery.
  */
 public abstract class Delivery implements Interrupts.Target {
-    private static final Logger log = LoggerFactory.getLogger(Delivery.class);
+    private static final Logger log = OneLineLogger.of(Delivery.class);
 
     private final Message message;
     private final DeliverySettings settings;

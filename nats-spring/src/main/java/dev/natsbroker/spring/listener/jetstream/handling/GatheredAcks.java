@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.handling;
 
+import dev.natsbroker.spring.OneLineLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -7,14 +8,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The acknowledgements that a worker has not sent yet, because more are about to follow. Called by the worker's thread; a timer sends what a
  * slow handler would hold back.
  */
 public final class GatheredAcks {
-    private static final Logger log = LoggerFactory.getLogger(GatheredAcks.class);
+    private static final Logger log = OneLineLogger.of(GatheredAcks.class);
     private static final long DELAY_MAX_MILLIS = 1;
 
     /** A quarter of the default max ack pending, so that the server need not wait for them. */

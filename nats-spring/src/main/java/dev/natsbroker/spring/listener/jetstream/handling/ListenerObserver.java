@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.handling;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.ListenerObservation.Processing;
 import dev.natsbroker.spring.listener.ListenerObservation.Scope;
@@ -10,11 +11,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Wraps a container's handler invocations in observations. */
 public record ListenerObserver(ListenerObservation observation, NatsListenerContainer container, String source) {
-    private static final Logger log = LoggerFactory.getLogger(ListenerObserver.class);
+    private static final Logger log = OneLineLogger.of(ListenerObserver.class);
     /** A call of a handler. */
     public interface Call {
         void run() throws Exception;

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.handling;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import io.nats.client.Message;
 import io.nats.client.api.RetentionPolicy;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.StringUtils;
 
 /** Recognizes a schedule whose message the same listener gets when it is due. A stream stores both, so the listener would run twice. Thread-safe. */
@@ -19,7 +19,7 @@ public final class ReceivedSchedules {
     private static final String REMEDY =
             "Publish with deliverAfter(delay) or deliverAt(time), or give the listener subjects that leave out the schedules";
 
-    private static final Logger log = LoggerFactory.getLogger(ReceivedSchedules.class);
+    private static final Logger log = OneLineLogger.of(ReceivedSchedules.class);
 
     /** The server removes a schedule that has ended, so it need not come again and use up a delivery. */
     private static final Duration WITHOUT_REDELIVERY = Duration.ofDays(3_650);

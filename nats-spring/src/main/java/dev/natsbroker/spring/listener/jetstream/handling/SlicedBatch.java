@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.handling;
 
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.listener.jetstream.handling.HeldPack.Slice;
 import io.nats.client.Message;
@@ -10,11 +11,10 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A batch of ordinary messages from {@linkplain HeldPack packs}, which can be handled and acknowledged without a delivery for each. Thread-safe. */
 public final class SlicedBatch<D extends Delivery> extends AbstractList<D> {
-    private static final Logger log = LoggerFactory.getLogger(SlicedBatch.class);
+    private static final Logger log = OneLineLogger.of(SlicedBatch.class);
 
     private final List<Slice<D>> slices;
     private final int size;

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.partition;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.listener.jetstream.consumer.ListenerConsumer;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
@@ -14,11 +15,10 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds the messages of a partition that belong to another one. A stream accepts them, for example from a mapping with another count. Thread-safe. */
 public final class PartitionCheck {
-    private static final Logger log = LoggerFactory.getLogger(PartitionCheck.class);
+    private static final Logger log = OneLineLogger.of(PartitionCheck.class);
     private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** The server adds it to a redriven message of a partition. */

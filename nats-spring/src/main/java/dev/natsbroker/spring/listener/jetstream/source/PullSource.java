@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.source;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.pull.PackReader;
 import dev.natsbroker.spring.client.pull.PullRequests;
 import dev.natsbroker.spring.client.pull.PullStatus;
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Pulls as many messages as the container has capacity for, and as many bytes as the connection has (ADR-13, ADR-37).
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe: the lock guards the requests and their accounting. The sink is never called under it.
  */
 public final class PullSource implements MessageSource {
-    private static final Logger log = LoggerFactory.getLogger(PullSource.class);
+    private static final Logger log = OneLineLogger.of(PullSource.class);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final int HEARTBEATS_PER_PULL = 6;
 
