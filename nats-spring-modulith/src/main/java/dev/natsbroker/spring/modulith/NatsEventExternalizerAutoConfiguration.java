@@ -6,6 +6,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -75,5 +76,11 @@ public final class NatsEventExternalizerAutoConfiguration {
             JetStreamOperations jetStream,
             BeanFactory beanFactory) {
         return factory.forTransport(new JetStreamTransport(configuration, jetStream, beanFactory));
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = ExternalizationMode.PROPERTY, havingValue = "outbox")
+    OutboxHandlerCheck natsOutboxHandlerCheck(ConfigurableListableBeanFactory beanFactory) {
+        return new OutboxHandlerCheck(beanFactory);
     }
 }

@@ -20,11 +20,15 @@ import io.nats.client.api.StreamConfiguration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.modulith.events.Externalized;
 import org.springframework.modulith.events.config.EventExternalizationAutoConfiguration;
 import org.springframework.modulith.events.support.EventExternalizerModuleListener;
@@ -34,6 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
 @EmbeddedNats
 class NatsEventExternalizerAutoConfigurationTest {
 
+    private static final String OUTBOX_MODE = "spring.modulith.events.externalization.mode=outbox";
     private static final PayloadConverters CONVERTERS =
             new PayloadConverters(List.of(), List.of(new JacksonConverter(JsonMapper.shared())));
 
@@ -105,6 +110,37 @@ class NatsEventExternalizerAutoConfigurationTest {
                         .doesNotHaveBean(OutboxEventExternalizer.class));
     }
 
+    record Handler(OutboxEventExternalizer externalizer) {}
+
+    record ProvidedHandler(ObjectProvider<OutboxEventExternalizer> externalizer) {}
+
+    @Lazy
+    static class LazyHandler {
+        @Bean
+        Consumer<Object> handler(OutboxEventExternalizer externalizer) {
+            return externalizer::externalizeBlocking;
+        }
+    }
+
+    @Test
+    void shouldStartInOutboxModeWithAHandlerThatGetsTheExternalizerLater() {
+        for (Class<?> handler : List.of(ProvidedHandler.class, LazyHandler.class)) {
+            application(null)
+                    .withPropertyValues(OUTBOX_MODE)
+                    .withUserConfiguration(handler)
+                    .run(context -> assertThat(context).hasNotFailed());
+        }
+    }
+
+    @Test
+    void shouldNotStartInOutboxModeWithoutAHandler() {
+        application(null)
+                .withPropertyValues(OUTBOX_MODE)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll(OUTBOX_MODE, "OutboxEventExternalizer", "externalizeBlocking"));
+    }
+
     @Test
     void shouldPublishWhatAnOutboxGives(NatsBroker broker, NatsAssertions nats) throws Exception {
         Connection connection = Nats.connect(Options.builder()
@@ -120,10 +156,11 @@ class NatsEventExternalizerAutoConfigurationTest {
                             .storageType(StorageType.Memory)
                             .build());
             application(connection)
-                    .withPropertyValues("spring.modulith.events.externalization.mode=outbox")
+                    .withPropertyValues(OUTBOX_MODE)
+                    .withBean(Handler.class)
                     .run(context -> {
                         assertThat(context).doesNotHaveBean(EventExternalizerModuleListener.class);
-                        context.getBean(OutboxEventExternalizer.class).externalizeBlocking(new Boxed("1"));
+                        context.getBean(Handler.class).externalizer().externalizeBlocking(new Boxed("1"));
                     });
         } finally {
             connection.close();
