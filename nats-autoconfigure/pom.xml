@@ -303,6 +303,7 @@
             <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
             <!-- The internal packages. -->
             <sourceFileExcludes>
+              <sourceFileExclude>dev/natsbroker/autoconfigure/aot/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/autoconfigure/binding/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/autoconfigure/docker/compose/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/autoconfigure/testcontainers/*.java</sourceFileExclude>

@@ -5,6 +5,9 @@ import dev.natsbroker.autoconfigure.client.PropertiesNatsConnectionDetails;
 import dev.natsbroker.autoconfigure.client.StartedServer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
@@ -23,6 +26,15 @@ final class EmbeddedBrokerConnectionDetails extends PropertiesNatsConnectionDeta
         super(properties, sslBundles);
         this.lifecycle = lifecycle;
         this.port = port;
+    }
+
+    /** Defines the details that the application would have without these. */
+    static BeanDefinition replacement(BeanFactory beans) {
+        return new RootBeanDefinition(
+                PropertiesNatsConnectionDetails.class,
+                () -> new PropertiesNatsConnectionDetails(
+                        beans.getBean(NatsProperties.class),
+                        beans.getBeanProvider(SslBundles.class).getIfAvailable()));
     }
 
     @Override

@@ -30,7 +30,16 @@ public enum EmbeddedMode {
         return Binder.get(environment).bind(PROPERTY, EmbeddedMode.class).orElse(FALSE);
     }
 
-    private static boolean namesServers(Environment environment) {
+    static boolean isInUse(Environment environment) {
+        EmbeddedMode mode = of(environment);
+        return mode == ALWAYS || (mode == TRUE && !namesServers(environment));
+    }
+
+    static boolean isOverruled(Environment environment) {
+        return of(environment) == TRUE && namesServers(environment);
+    }
+
+    static boolean namesServers(Environment environment) {
         String[] servers =
                 Binder.get(environment).bind("nats.servers", String[].class).orElseGet(() -> new String[0]);
         return StringUtils.hasText(String.join("", servers));
@@ -48,8 +57,7 @@ public enum EmbeddedMode {
     static final class InUse implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            EmbeddedMode mode = of(context.getEnvironment());
-            return mode == ALWAYS || (mode == TRUE && !namesServers(context.getEnvironment()));
+            return isInUse(context.getEnvironment());
         }
     }
 
@@ -57,7 +65,7 @@ public enum EmbeddedMode {
     static final class Overruled implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return of(context.getEnvironment()) == TRUE && namesServers(context.getEnvironment());
+            return isOverruled(context.getEnvironment());
         }
     }
 }

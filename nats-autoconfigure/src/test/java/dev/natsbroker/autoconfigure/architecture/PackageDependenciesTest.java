@@ -23,10 +23,11 @@ class PackageDependenciesTest {
 
     /** The client's side knows only the checks of properties; everything else may know it. */
     private static final Map<String, Set<String>> ALLOWED = Map.of(
+            "aot", Set.of(),
             "binding", Set.of(),
             "tracing", Set.of(),
             "client", Set.of("binding"),
-            "broker", Set.of("binding", "client"),
+            "broker", Set.of("aot", "binding", "client"),
             "health", Set.of("client"),
             "metrics", Set.of("client"),
             "endpoint", Set.of("client"),
