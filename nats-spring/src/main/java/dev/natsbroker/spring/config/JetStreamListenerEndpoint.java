@@ -149,7 +149,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         InboxHandlers once =
                 inbox == null ? null : inboxHandlers(inbox, connection(defaults).getName(), wanted, how);
         BeanFactory beans = defaults.beanFactory();
-        if (beans != null && (isBatch() || inbox != null || AbortedTransactions.arePossible())) {
+        if (beans != null && (AbortedTransactions.arePossible() || isBatch() || inbox != null)) {
             TransactionWatch.connect(beans);
         }
         ListenerAdvice.Listener listener =

@@ -1,100 +1,133 @@
 package dev.natsbroker.spring.transaction;
 
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.apiguardian.api.API;
-import org.jspecify.annotations.Nullable;
-import org.springframework.jdbc.datasource.ConnectionProxy;
-import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.transaction.TransactionExecution;
-import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Keeps a listener's transaction from seeming to commit after a caught SQL error. PostgreSQL answers that commit with a rollback, which its JDBC
- * driver does not report. The driver knows the transaction's state from the last answer, so asking it takes no round trip. Also loads without
- * spring-tx. Thread-safe.
+ * driver does not report. Once a listener has caught an error, its transactions use the driver's {@code autosave}, with which an error undoes only
+ * its statement. Owned by one of the listener's threads. Also loads without spring-tx.
  *
  * @hidden
  */
 @API(status = API.Status.INTERNAL)
 public final class AbortedTransactions {
-    /** Null without the driver or spring-jdbc. */
-    private static final @Nullable Method STATE = stateMethod();
+    private static final Logger log = LoggerFactory.getLogger(AbortedTransactions.class);
 
-    private static final ThreadLocal<String> LISTENER = new ThreadLocal<>();
+    private static final boolean SPRING_JDBC = ClassUtils.isPresent(
+            "org.springframework.jdbc.core.JdbcTemplate", AbortedTransactions.class.getClassLoader());
 
-    private AbortedTransactions() {}
+    private static final ThreadLocal<AbortedTransactions> CURRENT = new ThreadLocal<>();
 
-    private static @Nullable Method stateMethod() {
-        if (!ClassUtils.isPresent(
-                "org.springframework.jdbc.core.JdbcTemplate", AbortedTransactions.class.getClassLoader())) {
-            return null;
-        }
-        try {
-            // With constants, by which a native image finds the method.
-            return Class.forName("org.postgresql.core.BaseConnection").getMethod("getTransactionState");
-        } catch (ReflectiveOperationException e) {
-            return null;
-        }
+    private final String listenerId;
+    private final History history;
+
+    /** Whether the current call's transactions do. */
+    private boolean usesAutosave;
+
+    private boolean hasRefusedCommit;
+
+    /** What the earlier transactions of a listener have shown, on any of its threads. Thread-safe. */
+    public static final class History {
+        private volatile boolean hasCaughtError;
     }
 
-    /** Whether the application has the driver. */
+    /** Creates the checks for one thread of a listener. */
+    public AbortedTransactions(String listenerId, History history) {
+        this.listenerId = listenerId;
+        this.history = history;
+    }
+
+    /**
+     * Whether the application has a driver that needs the checks.
+     *
+     * @throws IllegalStateException if the checks cannot work with that driver
+     */
     public static boolean arePossible() {
-        return STATE != null;
+        return SPRING_JDBC && PostgresDriver.isPresent();
     }
 
     /** Checks the calling thread's commits from now on, with the managers that are {@linkplain TransactionWatch#connect connected}. */
-    public static void beginChecks(String listenerId) {
-        LISTENER.set(listenerId);
+    public void beginChecks() {
+        CURRENT.set(this);
     }
 
     /** Leaves the calling thread's commits alone again. */
-    public static void endChecks() {
-        LISTENER.remove();
+    public void endChecks() {
+        CURRENT.remove();
+    }
+
+    /** Called before each call of the handler, and before its repetition. */
+    public void beginCall() {
+        usesAutosave = history.hasCaughtError;
+        hasRefusedCommit = false;
+    }
+
+    /** Whether the call, which has thrown {@code failure}, has caught an error without {@code autosave}. Its repetition has that, so it is the only one. */
+    public boolean deservesRepeat(Throwable failure) {
+        if (usesAutosave || !(hasRefusedCommit || DatabaseFailures.followsCaughtError(failure))) {
+            return false;
+        }
+        history.hasCaughtError = true;
+        log.info(
+                "Listener '{}' has caught an SQL error, after which PostgreSQL rolls back the whole transaction. The call is"
+                        + " repeated, and from now on the listener sets a savepoint before each statement. To save that cost,"
+                        + " avoid the error, as with ON CONFLICT DO NOTHING",
+                listenerId);
+        return true;
+    }
+
+    /** Never throws, because Spring would leave the transaction open. */
+    static void afterBegin(TransactionExecution transaction) {
+        AbortedTransactions checks = CURRENT.get();
+        if (checks != null && checks.usesAutosave && SPRING_JDBC && transaction.isNewTransaction()) {
+            checks.enableAutosave(transaction);
+        }
+    }
+
+    private void enableAutosave(TransactionExecution transaction) {
+        try {
+            Connection connection = TransactionConnections.isSynchronized(transaction)
+                    ? TransactionConnections.atBegin(transaction)
+                    : null;
+            Runnable restore = connection == null ? null : PostgresDriver.enableAutosave(connection);
+            if (restore != null) {
+                TransactionConnections.beforeCompletion(restore);
+            }
+        } catch (SQLException | RuntimeException e) {
+            log.debug("A transaction of listener '{}' has no autosave, so a caught error fails it", listenerId, e);
+        }
     }
 
     /** Spring rolls back when this throws. A savepoint needs no check, because the database refuses to release it. */
     static void checkBeforeCommit(TransactionExecution transaction) {
-        String listenerId = LISTENER.get();
-        if (listenerId != null && !transaction.isReadOnly() && !transaction.isNested() && isAborted(transaction)) {
+        AbortedTransactions checks = CURRENT.get();
+        if (checks != null && !transaction.isReadOnly() && !transaction.isNested()) {
+            checks.check(transaction);
+        }
+    }
+
+    private void check(TransactionExecution transaction) {
+        if (isAborted(transaction)) {
+            hasRefusedCommit = true;
+            history.hasCaughtError = true;
             throw RolledBackException.afterCaughtError(listenerId);
         }
     }
 
+    /** Whether PostgreSQL has aborted it. */
     static boolean isAborted(TransactionExecution transaction) {
-        return STATE != null && Jdbc.isAborted(transaction, STATE);
-    }
-
-    /** Separate class, so that the outer class loads without spring-jdbc. */
-    private static final class Jdbc {
-        /** The transactions of JPA and Hibernate are of this type too. */
-        static boolean isAborted(TransactionExecution transaction, Method state) {
-            return transaction instanceof DefaultTransactionStatus status
-                    && status.hasTransaction()
-                    && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
-                    && jdbc.hasConnectionHolder()
-                    && isAborted(jdbc.getConnectionHolder().getConnection(), state);
-        }
-
-        private static boolean isAborted(Connection connection, Method state) {
-            Class<?> driver = state.getDeclaringClass();
-            try {
-                return !isStillLazy(connection)
-                        && connection.isWrapperFor(driver)
-                        && ReflectionUtils.invokeMethod(state, connection.unwrap(driver)) instanceof Enum<?> value
-                        && value.name().equals("FAILED");
-            } catch (SQLException e) {
-                return false; // the commit reports a connection that is closed
-            }
-        }
-
-        /** Unwrapping would make it connect, and only its text shows that it has not. */
-        private static boolean isStillLazy(Connection connection) {
-            return connection instanceof ConnectionProxy
-                    && connection.toString().startsWith("Lazy Connection proxy");
+        try {
+            Connection connection =
+                    SPRING_JDBC && PostgresDriver.isPresent() ? TransactionConnections.inUse(transaction) : null;
+            return connection != null && PostgresDriver.isAborted(connection);
+        } catch (SQLException e) {
+            return false; // the commit reports a connection that is closed
         }
     }
 }

@@ -29,6 +29,11 @@ public final class DatabaseFailures {
         return anyCause(failure, cause -> hasState(cause, "40001", "40P01"));
     }
 
+    /** Whether PostgreSQL has refused a statement because an earlier one has aborted the transaction. */
+    static boolean followsCaughtError(Throwable failure) {
+        return anyCause(failure, cause -> hasState(cause, "25P02"));
+    }
+
     /** Whether the database is unreachable, overloaded or too slow, whatever the data. */
     public static boolean isOutage(Throwable failure) {
         return anyCause(

@@ -28,6 +28,7 @@ public final class RolledBackException extends NatsException {
         return new RolledBackException(
                 listenerId,
                 "has caught an SQL error, after which PostgreSQL rolls back the whole transaction. Avoid the error, as with"
-                        + " ON CONFLICT DO NOTHING, or catch it outside of the transaction or of a NESTED one");
+                        + " ON CONFLICT DO NOTHING, catch it outside of the transaction or of a NESTED one, or set"
+                        + " autosave=always in the JDBC URL");
     }
 }

@@ -119,6 +119,13 @@ public final class TransactionWatch implements AutoCloseable {
         }
 
         @Override
+        public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (failure == null) {
+                AbortedTransactions.afterBegin(transaction);
+            }
+        }
+
+        @Override
         public void beforeCommit(TransactionExecution transaction) {
             AbortedTransactions.checkBeforeCommit(transaction);
         }

@@ -155,7 +155,7 @@ class PackageDependenciesTest {
     @Test
     void shouldUseTransactionsOnlyForTransactionBoundPublishing() {
         onlyIn("org.springframework.transaction..", "transaction", "outbox", "outbox.table");
-        onlyIn("org.springframework.jdbc..", "outbox", "outbox.table", "transaction.AbortedTransactions$Jdbc");
+        onlyIn("org.springframework.jdbc..", "outbox", "outbox.table", "transaction.TransactionConnections");
         onlyIn("org.springframework.r2dbc..", "outbox.R2dbcOutbox", "outbox.R2dbcTransactions", "outbox.DatabaseProbe");
     }
 

@@ -133,12 +133,31 @@ class CaughtSqlErrorTest extends ListenerFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            classes = {Catches.class, CatchesInATemplate.class, CatchesInABatch.class, NamesItAndWantsToCommit.class})
-    void shouldFailOnlyTheMessageWhoseErrorWasCaught(Class<?> listener) throws Exception {
+    @ValueSource(classes = {Catches.class, CatchesInATemplate.class, CatchesInABatch.class})
+    void shouldKeepWhatWasWrittenBeforeTheError(Class<?> listener) throws Exception {
         publish("new", "known");
 
         run(listener);
+
+        assertThat(effects()).containsExactly("new", "known");
+        assertThat(stored("DEAD")).isEmpty();
+    }
+
+    @Test
+    void shouldPublishTheResultOfARepeatedCallOnce() throws Exception {
+        publish("known");
+
+        run(Catches.class);
+
+        assertThat(calls()).containsExactly("known", "known");
+        assertThat(stored("OUT")).containsExactly("known");
+    }
+
+    @Test
+    void shouldFailOnlyTheMessageWhoseErrorWasCaught() throws Exception {
+        publish("new", "known");
+
+        run(NamesItAndWantsToCommit.class);
 
         assertThat(effects()).containsExactly("new");
         assertThat(stored("DEAD")).containsExactly("known");

@@ -6,6 +6,7 @@ import dev.natsbroker.spring.listener.jetstream.handling.Interrupts;
 import dev.natsbroker.spring.listener.jetstream.handling.RepeatedMessagesException;
 import dev.natsbroker.spring.listener.jetstream.handling.TerminalFailures;
 import dev.natsbroker.spring.support.converter.SchemaWait;
+import dev.natsbroker.spring.transaction.AbortedTransactions;
 import dev.natsbroker.spring.transaction.DatabaseFailures;
 import dev.natsbroker.spring.transaction.TransactionWatch;
 import java.util.ArrayDeque;
@@ -47,6 +48,7 @@ final class BatchRun {
 
     private final Predicate<ListenerDelivery> mayWaitForSchema;
     private final AtomicBoolean hasWarnedOfRollback;
+    private final AbortedTransactions aborted;
 
     /** The parts that are still to be handled, as indexes, in the order of the stream. */
     private final Deque<List<Integer>> parts = new ArrayDeque<>();
@@ -62,13 +64,15 @@ final class BatchRun {
             JetStreamBatchHandler handler,
             ListenerDelivery.Batch batch,
             Predicate<ListenerDelivery> mayWaitForSchema,
-            AtomicBoolean hasWarnedOfRollback) {
+            AtomicBoolean hasWarnedOfRollback,
+            AbortedTransactions aborted) {
 
         this.handler = handler;
         this.batch = batch;
 
         this.mayWaitForSchema = mayWaitForSchema;
         this.hasWarnedOfRollback = hasWarnedOfRollback;
+        this.aborted = aborted;
     }
 
     /** @throws BatchFailureException with the messages that have failed, unless one exception has failed them all */
@@ -97,6 +101,7 @@ final class BatchRun {
 
     private void call(List<Integer> part, ListenerDelivery.Batch some) {
         TransactionWatch transactions = TransactionWatch.open();
+        aborted.beginCall();
         try (transactions) {
             SchemaWait.run(
                     () -> callOnce(some), () -> some.deliveries().stream().anyMatch(mayWaitForSchema));
@@ -111,7 +116,11 @@ final class BatchRun {
                 failedInPart(part, e, countHandled(e, some, transactions));
             }
         } catch (Throwable e) { // including errors: the parts that have committed must be acknowledged
-            failedAsWhole(part, e, transactions.hasRolledBack() || hasKeptMessage(some));
+            if (e instanceof Exception && aborted.deservesRepeat(e)) {
+                parts.addFirst(part);
+            } else {
+                failedAsWhole(part, e, transactions.hasRolledBack() || hasKeptMessage(some));
+            }
         }
         if (some.deliveries().get(0).isInterrupted()) {
             failRest(new InterruptedException("The listener is stopping"));
@@ -171,6 +180,14 @@ final class BatchRun {
                     part,
                     new IllegalArgumentException(
                             "A batch of " + part.size() + " messages has no indexes " + named.keySet(), failure));
+            return;
+        }
+        if (named.values().stream()
+                .anyMatch(cause -> aborted.deservesRepeat(Objects.requireNonNullElse(cause, failure)))) {
+            parts.addFirst(IntStream.range(0, part.size())
+                    .filter(position -> position >= handled || named.containsKey(position))
+                    .mapToObj(part::get)
+                    .toList());
             return;
         }
         named.forEach((index, cause) -> failures.put(part.get(index), Objects.requireNonNullElse(cause, failure)));

@@ -50,6 +50,7 @@ final class Worker implements Runnable {
     private final WorkerListener listener;
     private final GatheredAcks gathered;
     private final AtomicBoolean hasWarnedOfRollback;
+    private final AbortedTransactions aborted;
 
     /** Handled deliveries that are acknowledged when their batch ends. */
     private final List<ListenerDelivery> unacknowledged = new ArrayList<>();
@@ -98,6 +99,7 @@ final class Worker implements Runnable {
         this.hasWarnedOfRollback = parts.counters().hasWarnedOfRollback;
         this.settings = parts.settings();
         this.gathered = new GatheredAcks(settings.id(), parts.scheduler());
+        this.aborted = new AbortedTransactions(settings.id(), parts.counters().transactions);
         this.queue = queue;
         this.filling = filling;
         this.clock = parts.clock();
@@ -174,7 +176,7 @@ final class Worker implements Runnable {
         thread = Thread.currentThread();
         context = ThreadContext.capture();
         NatsListenerContainer before = CurrentHandler.enter(observer.container());
-        AbortedTransactions.beginChecks(settings.id());
+        aborted.beginChecks();
         if (acknowledges) {
             publishes.begin();
         }
@@ -190,7 +192,7 @@ final class Worker implements Runnable {
             acknowledgeTogether();
             publishes.end();
             awaitPublishes();
-            AbortedTransactions.endChecks();
+            aborted.endChecks();
             CurrentHandler.leave(before);
             thread = null;
             listener.ended();
@@ -307,6 +309,18 @@ final class Worker implements Runnable {
     }
 
     private void deliver(ListenerDelivery delivery, JetStreamMessageHandler handler) throws Exception {
+        try {
+            deliverOnce(delivery, handler);
+        } catch (Exception e) {
+            if (delivery.isSettled() || Interrupts.hasHit(delivery) || !aborted.deservesRepeat(e)) {
+                throw e;
+            }
+            deliverOnce(delivery, handler);
+        }
+    }
+
+    private void deliverOnce(ListenerDelivery delivery, JetStreamMessageHandler handler) throws Exception {
+        aborted.beginCall();
         SchemaWait.run(() -> handler.onMessage(delivery.message(), delivery), () -> mayWaitForSchema(delivery));
         Interrupts.check(delivery);
     }
@@ -399,7 +413,7 @@ final class Worker implements Runnable {
     private void call(List<ListenerDelivery> deliveries, JetStreamBatchHandler batch) {
         counters.countReceived(deliveries.size());
         BatchRun run = new BatchRun(
-                batch, new ListenerDelivery.Batch(deliveries), this::mayWaitForSchema, hasWarnedOfRollback);
+                batch, new ListenerDelivery.Batch(deliveries), this::mayWaitForSchema, hasWarnedOfRollback, aborted);
         if (observer.observeBatch(deliveries, run::run, e -> batchFailed(deliveries, e))) {
             batchSucceeded(deliveries);
         }

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.handling;
 
 import dev.natsbroker.spring.listener.ListenerCounters;
+import dev.natsbroker.spring.transaction.AbortedTransactions;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,6 +25,8 @@ public final class Counters {
 
     /** Whether the listener has warned of a batch that it repeats after a rollback. */
     public final AtomicBoolean hasWarnedOfRollback = new AtomicBoolean();
+
+    public final AbortedTransactions.History transactions = new AbortedTransactions.History();
 
     public Counters(ListenerCounters handled) {
         this.handled = handled;
