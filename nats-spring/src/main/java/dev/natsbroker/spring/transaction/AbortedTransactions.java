@@ -11,7 +11,7 @@ import org.springframework.util.ClassUtils;
 /**
  * Keeps a listener's transaction from seeming to commit after a caught SQL error. PostgreSQL answers that commit with a rollback, which its JDBC
  * driver does not report. Once a listener has caught an error, its transactions use the driver's {@code autosave}, with which an error undoes only
- * its statement. Owned by one of the listener's threads. Also loads without spring-tx.
+ * its statement. For MySQL and MariaDB, see {@link CaughtDeadlocks}. Owned by one of the listener's threads. Also loads without spring-tx.
  *
  * @hidden
  */
@@ -26,6 +26,7 @@ public final class AbortedTransactions {
 
     private final String listenerId;
     private final History history;
+    private final CaughtDeadlocks deadlocks;
 
     /** Whether the current call's transactions do. */
     private boolean usesAutosave;
@@ -34,6 +35,7 @@ public final class AbortedTransactions {
 
     /** What the earlier transactions of a listener have shown, on any of its threads. Thread-safe. */
     public static final class History {
+        private final CaughtDeadlocks.History savepoints = new CaughtDeadlocks.History();
         private volatile boolean hasCaughtError;
     }
 
@@ -41,6 +43,7 @@ public final class AbortedTransactions {
     public AbortedTransactions(String listenerId, History history) {
         this.listenerId = listenerId;
         this.history = history;
+        this.deadlocks = new CaughtDeadlocks(listenerId, history.savepoints);
     }
 
     /**
@@ -49,7 +52,7 @@ public final class AbortedTransactions {
      * @throws IllegalStateException if the checks cannot work with that driver
      */
     public static boolean arePossible() {
-        return SPRING_JDBC && PostgresDriver.isPresent();
+        return SPRING_JDBC && (PostgresDriver.isPresent() || StartSavepoint.HAS_DRIVER);
     }
 
     /** Checks the calling thread's commits from now on, with the managers that are {@linkplain TransactionWatch#connect connected}. */
@@ -85,8 +88,21 @@ public final class AbortedTransactions {
     /** Never throws, because Spring would leave the transaction open. */
     static void afterBegin(TransactionExecution transaction) {
         AbortedTransactions checks = CURRENT.get();
-        if (checks != null && checks.usesAutosave && SPRING_JDBC && transaction.isNewTransaction()) {
+        if (checks == null || !SPRING_JDBC || !transaction.isNewTransaction()) {
+            return;
+        }
+        if (checks.usesAutosave) {
             checks.enableAutosave(transaction);
+        }
+        if (StartSavepoint.HAS_DRIVER && !transaction.isReadOnly()) {
+            checks.deadlocks.afterBegin(transaction);
+        }
+    }
+
+    static void afterEnd(TransactionExecution transaction) {
+        AbortedTransactions checks = CURRENT.get();
+        if (checks != null) {
+            checks.deadlocks.afterEnd(transaction);
         }
     }
 
@@ -118,6 +134,7 @@ public final class AbortedTransactions {
             history.hasCaughtError = true;
             throw RolledBackException.afterCaughtError(listenerId);
         }
+        deadlocks.checkBeforeCommit(transaction);
     }
 
     /** Whether PostgreSQL has aborted it. */

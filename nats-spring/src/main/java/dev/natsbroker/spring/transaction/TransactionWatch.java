@@ -141,6 +141,7 @@ public final class TransactionWatch implements AutoCloseable {
         }
 
         private static void note(TransactionExecution transaction, boolean committed) {
+            AbortedTransactions.afterEnd(transaction);
             if (transaction.isReadOnly()) {
                 return;
             }
