@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.observation;
 
+import dev.natsbroker.spring.OneLineLogger;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.nats.client.Message;
@@ -9,7 +10,6 @@ import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts the observations of received messages, which continue their senders' traces. Thread-safe.
@@ -22,7 +22,7 @@ public final class ProcessObservations {
             new ProcessObservations(ObservationRegistry.NOOP, null, ObservationSampling.ALL);
 
     private static final ProcessObservationConvention DEFAULTS = new DefaultProcessObservationConvention();
-    private static final Logger log = LoggerFactory.getLogger(ProcessObservations.class);
+    private static final Logger log = OneLineLogger.of(ProcessObservations.class);
     private static final int TEMPORARY_MAX = 100;
 
     private final ObservationRegistry registry;
