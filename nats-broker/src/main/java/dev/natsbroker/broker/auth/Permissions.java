@@ -172,13 +172,13 @@ public final class Permissions {
     public boolean maySubscribe(byte[] subject, byte @Nullable [] queue) {
         int length = subject.length;
         return isAllowed(subject, queue)
-                && !subscribeDeny.matches(subject, 0, length, queue)
+                && !deniesAllOf(subject, queue)
                 && !(isAliasOf(subscribeDeny, subject, 0, length, queue) && Subjects.isLiteral(subject, 0, length));
     }
 
     /** Whether another server's subscription can get any message. Its client knows nothing of these permissions, so it may be wider than they are. */
     public boolean maySubscribeToPartOf(byte[] subject, byte @Nullable [] queue) {
-        if (subscribeDeny.covers(subject) || (queue != null && subscribeDeny.coversQueue(subject, queue))) {
+        if (deniesAllOf(subject, queue)) {
             return false;
         }
         return subscribeAllow == null
@@ -298,6 +298,10 @@ public final class Permissions {
             return subscribeAllow.coversQueue(subject, queue);
         }
         return subscribeAllow.covers(subject);
+    }
+
+    private boolean deniesAllOf(byte[] subject, byte @Nullable [] queue) {
+        return subscribeDeny.covers(subject) || (queue != null && subscribeDeny.coversQueue(subject, queue));
     }
 
     private boolean isDenied(byte[] b, int off, int len, byte @Nullable [] queue) {

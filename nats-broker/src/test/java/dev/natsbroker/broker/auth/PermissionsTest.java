@@ -98,13 +98,28 @@ class PermissionsTest {
         assertThat(maySubscribe(permissions, subject, queue)).isEqualTo(allowed);
     }
 
+    // d.> is wider than d.*, so its messages are filtered, as in nats-server 2.15.4
     @ParameterizedTest
     @CsvSource({
-        "d.*,, false", "d.>,, false", "d.a,, false", "d.a.b,, true", "e.>,, false", "e,, true", "qd,, true",
-        "qd, dq, false", "qd, x, true", ">,, true", "*.a,, true", "w.*,, true", "w.x,, false", "w.x, q, false"
+        "qw.*, dq, false",
+        "qw.>, dq, true",
+        "d.*,, false",
+        "d.>,, true",
+        "d.a,, false",
+        "d.a.b,, true",
+        "e.>,, false",
+        "e,, true",
+        "qd,, true",
+        "qd, dq, false",
+        "qd, x, true",
+        ">,, true",
+        "*.a,, true",
+        "w.*,, true",
+        "w.x,, false",
+        "w.x, q, false"
     })
     void shouldDenySubscribing(String subject, @Nullable String queue, boolean allowed) {
-        Permissions permissions = subscribe(SubjectRules.deny("d.*", "e.>", "qd dq", "w.x"));
+        Permissions permissions = subscribe(SubjectRules.deny("d.*", "e.>", "qd dq", "qw.* dq", "w.x"));
         assertThat(maySubscribe(permissions, subject, queue)).isEqualTo(allowed);
     }
 

@@ -65,7 +65,6 @@ class PermissionsTest {
         "'subscribe: {deny: foo}', *, , true",
         "'subscribe: {deny: \"foo.*\"}', foo.bar, , false",
         "'subscribe: {deny: \"foo.*\"}', foo.*, , false",
-        "'subscribe: {deny: \"foo.*\"}', foo.>, , false",
         "'subscribe: {deny: \"foo.bar\"}', foo.>, , true",
         "'subscribe: []', foo, , true",
         "'publish: foo', bar, , true",
@@ -103,6 +102,20 @@ class PermissionsTest {
 
             joe.expect("-ERR 'Permissions Violation for Subscription to \"foo.>\"'\r\n")
                     .expectSilenceUntilPong();
+        }
+    }
+
+    @Test
+    void shouldFilterASubscriptionThatIsWiderThanTheDeniedWildcard() {
+        assumeFalse(TestServer.isReference(), "nats-server before 2.15.4 refuses it");
+        try (TestServer server = start("subscribe: {deny: \"foo.*\"}");
+                RawClient root = server.connect(ROOT);
+                RawClient joe = server.connect(JOE)) {
+            joe.send("SUB foo.> 1\r\n").expectSilenceUntilPong();
+
+            root.send("PUB foo.a 2\r\nno\r\nPUB foo.a.b 2\r\nhi\r\n").expectSilenceUntilPong();
+
+            joe.expect("MSG foo.a.b 1 2\r\nhi\r\n").expectSilenceUntilPong();
         }
     }
 

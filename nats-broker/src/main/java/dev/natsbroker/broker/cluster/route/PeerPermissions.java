@@ -40,7 +40,7 @@ final class PeerPermissions {
 
     /** Whether the server is known to import messages with {@code subject}. */
     boolean imports(byte[] subject) {
-        return imports != null && imports.maySubscribe(subject, null);
+        return imports != null && imports.maySubscribeTo(subject, 0, subject.length);
     }
 
     boolean exportsOtherThan(PeerPermissions before) {

@@ -490,7 +490,7 @@ final class Route extends PeerSession {
 
     /** Whether the permissions of both servers allow sending messages with {@code subject}. */
     boolean mayCarry(byte[] subject) {
-        return permissions.imports(subject) && routes.settings().exports().maySubscribe(subject, null);
+        return permissions.imports(subject) && routes.settings().exports().maySubscribeTo(subject, 0, subject.length);
     }
 
     /** Whether the local permissions deny exporting {@code message}, which the remote server matched with a wildcard subscription. */

@@ -108,6 +108,9 @@ final class StreamOriginRules {
 
     private static void checkSourceFilters(StreamSource source) {
         rejectIf(hasBothKindsOfFilters(source), JetStreamError.SOURCE_MULTIPLE_FILTERS_NOT_ALLOWED);
+        if (hasInvalidFilter(source)) {
+            throw JetStreamError.SOURCE_INVALID_SUBJECT_FILTER.toException("invalid subject " + source.filterSubject());
+        }
         List<SubjectTransformConfig> transforms = source.subjectTransforms();
         for (SubjectTransformConfig transform : transforms) {
             StreamTransformRules.check(
@@ -141,20 +144,17 @@ final class StreamOriginRules {
         }
     }
 
-    /** Checks filters without transforms, for which nats-server responds with error 10049. */
+    /** Checks a mirror's filter without transforms, for which nats-server responds with error 10049. */
     private static void checkFilters(StreamConfig config) {
         StreamSource mirror = config.mirror();
-        if (mirror != null) {
-            checkFilter(mirror, "' for the mirror invalid subject");
+        if (mirror != null && hasInvalidFilter(mirror)) {
+            throw JetStreamError.STREAM_CREATE.toException(
+                    "subject filter '" + mirror.filterSubject() + "' for the mirror invalid subject");
         }
-        config.sources().forEach(source -> checkFilter(source, "' for the source: invalid subject"));
     }
 
-    private static void checkFilter(StreamSource source, String text) {
-        String filter = source.filterSubject();
-        if (!filter.isEmpty() && !Subjects.isValid(filter)) {
-            throw JetStreamError.STREAM_CREATE.toException("subject filter '" + filter + text);
-        }
+    private static boolean hasInvalidFilter(StreamSource source) {
+        return !source.filterSubject().isEmpty() && !Subjects.isValid(source.filterSubject());
     }
 
     /** All origins of a configuration, in the order of the checks. */

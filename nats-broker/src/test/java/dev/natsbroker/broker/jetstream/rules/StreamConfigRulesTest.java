@@ -76,7 +76,7 @@ class StreamConfigRulesTest {
                     {"mirror":{"name":"o1","subject_transforms":[{"src":"a.*","dest":"x.{{wildcard(3)}}"}]}} ~ 10154 mirror transform: invalid mapping destination: wildcard index out of range in {{wildcard(3)}}: [3]
                     {"mirror":{"name":"o1","subject_transforms":[{"src":"a.*","dest":"x"},{"src":"a.>","dest":"y"}]}} ~ 10152 mirror subject filters can not overlap
                     {"mirror":{"name":"o1","filter_subject":"a..b"}} ~ 10049 subject filter 'a..b' for the mirror invalid subject
-                    {"sources":[{"name":"o1","filter_subject":"a..b"}]} ~ 10049 subject filter 'a..b' for the source: invalid subject
+                    {"sources":[{"name":"o1","filter_subject":"a..b"}]} ~ 10145 source transform source: invalid subject a..b
                     {"sources":[null]} ~ 10141 sourced stream name is invalid
                     {"sources":[{"name":"o1"},{"name":"o1"}]} ~ 10140 duplicate source configuration detected
                     {"sources":[{"name":"o1","subject_transforms":[{"src":"a.*","dest":"x.>"}]}]} ~ 10146 source transform: invalid subject
