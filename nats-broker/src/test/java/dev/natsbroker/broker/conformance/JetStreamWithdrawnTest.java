@@ -136,7 +136,8 @@ class JetStreamWithdrawnTest {
             operated.push(Tokens.key(NKey.Type.ACCOUNT), ""); // in turn after the change that stops the streams
 
             assertThat(js.ask("S.a", "lost").status()).isEqualTo("503");
-            operated.push(account, claims);
+            String signedLater = Tokens.account(OPERATOR, account, "'iat':" + (Tokens.SIGNED + 1), claims);
+            assertThat(operated.offer(signedLater)).isTrue();
             assertThat(js.publish("S.a", "two")).contains("\"seq\":2");
         }
     }
