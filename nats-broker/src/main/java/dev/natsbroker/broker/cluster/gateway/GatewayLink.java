@@ -8,6 +8,7 @@ import dev.natsbroker.broker.cluster.RemoteInterest;
 import dev.natsbroker.broker.link.LinkedSink;
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
+import dev.natsbroker.broker.message.ClientCluster;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
@@ -33,6 +34,7 @@ final class GatewayLink implements LinkedSink {
     private final OutboundLink link;
     private final Account account;
     private final RemoteInterest remote;
+    private final String ownCluster;
     private final RecentInterest recent;
     private final PeerMessages messages;
     private final PeerMessages requests;
@@ -40,11 +42,13 @@ final class GatewayLink implements LinkedSink {
     private final Map<String, byte[]> replies = new ConcurrentHashMap<>();
 
     /** @param replyPrefix the prefix for the reply subjects of this server's requests */
-    GatewayLink(OutboundGateway gateway, Account account, RecentInterest recent, byte[] replyPrefix) {
+    GatewayLink(
+            OutboundGateway gateway, Account account, String ownCluster, RecentInterest recent, byte[] replyPrefix) {
         this.gateway = gateway;
         this.link = gateway.connection().link();
         this.account = account;
         this.remote = new RemoteInterest(account, this, gateway.connection());
+        this.ownCluster = ownCluster;
         this.recent = recent;
         this.messages = PeerMessages.ofRoute((account.name() + ' ').getBytes(StandardCharsets.UTF_8));
         this.requests = messages.withReplyPrefix(replyPrefix);
@@ -98,10 +102,12 @@ final class GatewayLink implements LinkedSink {
     }
 
     @Override
-    public boolean forward(Message message, MessageSource from, QueueNames queues, DeliveryBatch batch) {
+    public boolean forward(Message published, MessageSource from, QueueNames queues, DeliveryBatch batch) {
         if (gateway.isClosing()) {
             return false;
         }
+        // A copy would lose the hidden prefix. Such a message is from another cluster anyway.
+        Message message = from.hidesReply() ? published : ClientCluster.addTo(published, ownCluster);
         if (OversizedMessages.lineLength(message, queues) > gateway.maxControlLine()) {
             withhold(message, queues, batch);
             return false;

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.cluster.PeerFigures;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.link.LinkRole;
 import dev.natsbroker.broker.link.Staging;
+import dev.natsbroker.broker.message.ClientCluster;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.LinkSink;
@@ -48,6 +49,7 @@ final class InboundGateway extends Gateway {
     private final Map<String, Followed> followed = new HashMap<>();
     private final UnwantedAccounts unwanted;
     private List<String> advertisedUrls = List.of();
+    private String remoteName = "";
     private boolean hasConnected;
     private boolean verifiesSenders;
     private QueueRetry queueRetry = QueueRetry.UNKNOWN;
@@ -136,6 +138,7 @@ final class InboundGateway extends Gateway {
             return;
         }
         peer = said;
+        remoteName = name;
         queueRetry = said.queueRetry();
         verifiesSenders = said.is(PeerHandshake.VERIFIES_SENDERS);
         gateways.joined(this, name, said.texts("gateway_urls"));
@@ -205,8 +208,10 @@ final class InboundGateway extends Gateway {
         }
         DeliveryBatch batch = connection.loop().router().batch();
         receivers.account().traffic().countReceived(ConnectionKind.GATEWAY, 1, received.size(), batch);
-        Message message =
+        Message verified =
                 verifiesSenders ? received.message() : receivers.account().withoutClaimedSender(received.message());
+        // nats-server and release 0.10 do not name their cluster.
+        Message message = ClientCluster.addTo(verified, remoteName);
         source.retryHops(queueRetry.hopsOf(received.queues()));
         source.hidesReply(message.hasReply() && GatewayReplies.hide(message, receivers.account(), gateways.replies()));
         if (GatewayReplies.isReply(message)) {

@@ -163,7 +163,8 @@ final class OutboundGateway extends Gateway {
     }
 
     private GatewayLink newLink(Account account) {
-        return new GatewayLink(this, account, gateways.recentInterest(account), gateways.replyPrefix());
+        return new GatewayLink(
+                this, account, gateways.name(), gateways.recentInterest(account), gateways.replyPrefix());
     }
 
     /** Handles a new account, or one that was removed from the configuration and added again as a new instance. */

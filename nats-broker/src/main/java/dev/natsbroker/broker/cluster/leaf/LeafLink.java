@@ -11,6 +11,7 @@ import dev.natsbroker.broker.cluster.RemoteInterest;
 import dev.natsbroker.broker.link.LinkedSink;
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
+import dev.natsbroker.broker.message.ClientCluster;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.DeliveryDenial;
@@ -434,7 +435,9 @@ final class LeafLink implements LinkedSink {
         Message admitted = goesOn ? node.admit(message, peer.account()) : null;
         if (admitted != null) {
             Message verified = peer.account().verifiesSenders() ? withSender(admitted, router) : admitted;
-            router.publish(verified, receivers, isMapped ? sourceOfMapped() : source, trace);
+            // A leaf node that wins an election leads the meta group until it has handed that to the hub.
+            Message named = peer.isExtendedHub() ? ClientCluster.addTo(verified, peer.cluster()) : verified;
+            router.publish(named, receivers, isMapped ? sourceOfMapped() : source, trace);
         }
     }
 

@@ -23,6 +23,7 @@ import dev.natsbroker.broker.jetstream.model.Usage;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.rules.SilenceRequest;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.ClientCluster;
 import dev.natsbroker.broker.message.LeafOrigin;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,15 +45,26 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(3);
 
     @Override
+    public CompletableFuture<String> clusterOfClient(ApiRequest request, StreamConfig config) {
+        LeafOrigin leaf = request.leafOrigin();
+        return leaf != null
+                ? CompletableFuture.completedFuture(leaf.cluster())
+                : queries()
+                        .originOf(
+                                new StreamKey(request.served().name(), config.name()),
+                                config,
+                                request.header(ClientCluster.HEADER));
+    }
+
+    @Override
     public CompletableFuture<Created> create(
-            JetStreamAccount account, StreamConfigRequest request, @Nullable LeafOrigin leaf) {
+            JetStreamAccount account, StreamConfigRequest request, String cluster, @Nullable LeafOrigin leaf) {
         StreamKey key = new StreamKey(account.name(), request.config().name());
         boolean isNew = catalog().find(key) == null;
         CompletableFuture<?> joined = leaf != null && isNew
                 ? queries().awaitJoined(leaf, request.config())
                 : CompletableFuture.completedFuture(null);
-        return joined.thenCombine(queries().originOf(key, leaf), (done, cluster) -> cluster)
-                .thenCompose(cluster -> decisions()
+        return joined.thenCompose(done -> decisions()
                         .create(account, request, cluster)
                         .exceptionallyCompose(failure -> isUnavailable(failure)
                                 ? awaitCreation(account, request, key)
@@ -145,15 +157,15 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
 
     /** The meta leader restores the stream as a standalone server does. The cluster then adopts it, and moves it to where it belongs. */
     @Override
-    public Restore admitRestore(JetStreamAccount account, StreamConfig requested, @Nullable LeafOrigin leaf) {
+    public Restore admitRestore(
+            JetStreamAccount account, StreamConfig requested, String cluster, @Nullable LeafOrigin leaf) {
         StreamKey key = new StreamKey(account.name(), requested.name());
-        CompletableFuture<String> origin = queries().originOf(key, leaf);
         StreamConfig config = decisions().admission(account).forRestore(requested);
         if (leaf != null) {
             queries().requireJoined(leaf, config);
         }
         decisions().requirePlaceable(account.name(), config);
-        return new Restore(config, restored -> adopt(restored, key), localInfo -> place(key, origin));
+        return new Restore(config, restored -> adopt(restored, key), localInfo -> place(key, cluster));
     }
 
     @Override
@@ -173,8 +185,8 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
     }
 
     /** If servers have left since the restore began, the stream stays here until there are enough. */
-    private CompletableFuture<String> place(StreamKey key, CompletableFuture<String> origin) {
-        return origin.thenCompose(cluster -> new MoveDecisions(member().meta()).placeAdopted(key, cluster))
+    private CompletableFuture<String> place(StreamKey key, String cluster) {
+        return Retries.guarded(() -> new MoveDecisions(member().meta()).placeAdopted(key, cluster))
                 .exceptionally(failure -> 0L)
                 .thenCompose(revision -> infoOf(key));
     }

@@ -40,7 +40,7 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
     /** A standalone nats-server also sets {@code did_create} for an existing stream. */
     @Override
     public CompletableFuture<Created> create(
-            JetStreamAccount account, StreamConfigRequest request, @Nullable LeafOrigin leaf) {
+            JetStreamAccount account, StreamConfigRequest request, String cluster, @Nullable LeafOrigin leaf) {
         boolean isNew = account.find(request.config().name()) == null;
         return account.create(request.config(), request.pedantic())
                 .thenCompose(StreamEntry::whenListening)
@@ -82,7 +82,8 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
     }
 
     @Override
-    public Restore admitRestore(JetStreamAccount account, StreamConfig requested, @Nullable LeafOrigin leaf) {
+    public Restore admitRestore(
+            JetStreamAccount account, StreamConfig requested, String cluster, @Nullable LeafOrigin leaf) {
         return new Restore(
                 account.admission().forRestore(requested),
                 CompletableFuture::completedFuture,

@@ -48,13 +48,14 @@ final class RestoreApi {
         // Now, because the client's server forgets the request before a large archive has shown its consumers.
         CompletableFuture<PublishRights> rights = guard.rightsOf(request);
         return guard.admit(request, wanted.config, () -> rights)
-                .thenCompose(admitted -> begin(request, wanted, rights));
+                .thenCompose(admitted -> admin.clusterOfClient(request, wanted.config))
+                .thenCompose(cluster -> begin(request, wanted, cluster, rights));
     }
 
     private CompletionStage<ApiResponse> begin(
-            ApiRequest request, RestoreRequest wanted, CompletableFuture<PublishRights> rights) {
+            ApiRequest request, RestoreRequest wanted, String cluster, CompletableFuture<PublishRights> rights) {
         JetStreamAccount account = request.account();
-        StreamAdmin.Restore admitted = admin.admitRestore(account, wanted.config, request.leafOrigin());
+        StreamAdmin.Restore admitted = admin.admitRestore(account, wanted.config, cluster, request.leafOrigin());
         StreamRestore restore = account.restores().begin(admitted.config());
         RestoreReceiver receiver = new RestoreReceiver(
                 context,

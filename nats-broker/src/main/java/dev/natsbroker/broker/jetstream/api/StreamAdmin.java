@@ -67,8 +67,14 @@ interface StreamAdmin {
             Function<StreamEntry, CompletableFuture<?>> adoption,
             Function<StreamInfo, CompletableFuture<String>> placement) {}
 
-    /** Creates a stream, or finds one with the same configuration. */
-    CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request, @Nullable LeafOrigin leaf);
+    /** The cluster of the client that requests a stream; empty on a standalone server. Fails with 10008 if it is unknown. */
+    default CompletableFuture<String> clusterOfClient(ApiRequest request, StreamConfig config) {
+        return CompletableFuture.completedFuture("");
+    }
+
+    /** Creates a stream, in {@code cluster} if it fits there, or finds one with the same configuration. */
+    CompletableFuture<Created> create(
+            JetStreamAccount account, StreamConfigRequest request, String cluster, @Nullable LeafOrigin leaf);
 
     /** Updates a stream, unless it has another {@link Revision} than an expected one; returns its info. */
     CompletableFuture<String> update(
@@ -84,7 +90,7 @@ interface StreamAdmin {
     CompletableFuture<?> deleteAll(String account);
 
     /** Checks a stream that is about to be restored on this server. */
-    Restore admitRestore(JetStreamAccount account, StreamConfig requested, @Nullable LeafOrigin leaf);
+    Restore admitRestore(JetStreamAccount account, StreamConfig requested, String cluster, @Nullable LeafOrigin leaf);
 
     /** Completes when the clients of other clusters can reach the subscriptions that this server has now. */
     default CompletableFuture<?> awaitGatewayInterest() {

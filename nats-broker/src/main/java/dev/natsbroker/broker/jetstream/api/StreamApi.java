@@ -66,7 +66,8 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
         StreamConfigRules.checkCreateRequest(wanted.config(), request.token(STREAM));
         admitDestinations(request, wanted.config());
         return guard.admit(request, wanted.config())
-                .thenCompose(admitted -> admin.create(request.account(), wanted, request.leafOrigin()))
+                .thenCompose(admitted -> admin.clusterOfClient(request, wanted.config()))
+                .thenCompose(cluster -> admin.create(request.account(), wanted, cluster, request.leafOrigin()))
                 .thenApply(created -> ApiResponse.of("stream_create_response")
                         .inline(created.info())
                         .optional("did_create", created.didCreate())

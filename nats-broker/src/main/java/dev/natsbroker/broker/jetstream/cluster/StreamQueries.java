@@ -12,13 +12,16 @@ import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.ClientCluster;
 import dev.natsbroker.broker.message.LeafOrigin;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,6 +80,7 @@ public final class StreamQueries {
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CHANGE_TIMEOUT = Duration.ofMillis(1_500);
     private static final Duration ORIGIN_TIMEOUT = Duration.ofSeconds(1);
+    private static final int LAST_REPORTING_RELEASE = 10;
 
     private final ClusterContext cluster;
     private final Catalog catalog;
@@ -321,26 +325,55 @@ public final class StreamQueries {
                 : stream.submit(consumers -> consumers.offer(asked.offers)).thenApply(Outcomes::new);
     }
 
-    /** Reports that a local client has requested a stream: in a super-cluster the meta leader needs to know the client's cluster. */
+    /** Reports that a local client has requested a stream. Only needed beside release 0.10, which neither adds nor reads {@link ClientCluster}. */
     public void sendOrigin(StreamKey key) {
-        if (isSuperCluster()) {
+        if (serversOfRelease10().findAny().isPresent()) {
             cluster.askMetaLeader(ORIGIN, new Origin(key, cluster.name()));
         }
     }
 
-    /** The cluster in which a client requested a stream; this server's cluster if none was reported. */
-    public CompletableFuture<String> originOf(StreamKey key, @Nullable LeafOrigin leaf) {
-        // A leaf node reports its cluster like any other server. That report must not be left for the next request.
-        CompletableFuture<String> reported = reportedOriginOf(key);
-        return leaf == null ? reported : CompletableFuture.completedFuture(leaf.cluster());
+    /**
+     * The cluster that a new stream is placed in if it fits there; fails with 10008 if that is unknown.
+     *
+     * @param carried the {@link ClientCluster} of the request; null if it has none
+     */
+    public CompletableFuture<String> originOf(StreamKey key, StreamConfig config, @Nullable String carried) {
+        String own = cluster.name();
+        if (carried != null) {
+            boolean hasJetStream = catalog.servers().values().stream()
+                    .anyMatch(server -> server.profile().cluster().equals(carried));
+            return CompletableFuture.completedFuture(hasJetStream ? carried : own);
+        }
+        Placement placement = config.placement();
+        boolean isDecided = catalog.find(key) != null
+                || (placement != null && !placement.cluster().isEmpty());
+        boolean mayBeForeign = serversOfRelease10()
+                .anyMatch(server ->
+                        !server.isExtension() && !server.profile().cluster().equals(own));
+        return isDecided || !mayBeForeign ? CompletableFuture.completedFuture(own) : reportedOriginOf(key);
     }
 
     private CompletableFuture<String> reportedOriginOf(StreamKey key) {
-        String own = cluster.name();
-        return isSuperCluster()
-                ? beforeDecision(cluster.attempts().await(ORIGIN_TIMEOUT, () -> origins.containsKey(key)))
-                        .thenApply(isTold -> Objects.requireNonNullElse(origins.remove(key), own))
-                : CompletableFuture.completedFuture(own);
+        return beforeDecision(cluster.attempts().await(ORIGIN_TIMEOUT, () -> origins.containsKey(key)))
+                .thenApply(isTold -> {
+                    String reported = origins.remove(key);
+                    if (reported == null) {
+                        ApiError usual = JetStreamError.CLUSTER_NOT_AVAILABLE.toError();
+                        throw new ApiError(
+                                        usual.code(),
+                                        usual.errCode(),
+                                        usual.description()
+                                                + ": the client's cluster is unknown while another cluster runs"
+                                                + " release 0.10; retry, or name a cluster in the stream's placement")
+                                .toException();
+                    }
+                    return reported;
+                });
+    }
+
+    private Stream<Heartbeat> serversOfRelease10() {
+        return cluster.livePeers().online().values().stream()
+                .filter(server -> server.release() <= LAST_REPORTING_RELEASE);
     }
 
     /** Like {@link #requireJoined}, but it waits briefly for servers that are joining. */
@@ -383,13 +416,5 @@ public final class StreamQueries {
         return placement.cluster().isEmpty()
                 ? !placement.tags().isEmpty()
                 : !placement.cluster().equals(leaf.cluster());
-    }
-
-    private boolean isSuperCluster() {
-        return catalog.servers().values().stream()
-                        .map(server -> server.profile().cluster())
-                        .distinct()
-                        .count()
-                > 1;
     }
 }

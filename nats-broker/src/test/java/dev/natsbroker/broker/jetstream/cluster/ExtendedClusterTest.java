@@ -321,4 +321,22 @@ class ExtendedClusterTest {
                         .anyMatch(line -> line.contains("JetStream not extended for account \"SHOP\"")
                                 && line.contains("Add an account \"APP\"")));
     }
+
+    /** A leaf node leads the meta group for a moment if it wins an election. */
+    @Test
+    void shouldKnowAtALeafNodeWhichRequestsForStreamsComeFromTheHub() throws Exception {
+        startLeafNode("L1", "S1", "extension_hint: will_extend", "");
+        awaitHealthy("L1");
+        io.nats.client.Subscription requests =
+                cluster.connect("L1").connection().subscribe("$JS.API.STREAM.CREATE.s");
+        ClusterClient atHub = cluster.connect("S3");
+
+        io.nats.client.Message request = cluster.retry(() -> {
+            atHub.create("s", 1, "");
+            return Objects.requireNonNull(requests.nextMessage(100));
+        });
+
+        assertThat(request.hasHeaders()).isTrue();
+        assertThat(request.getHeaders().get("Broker-Client-Cluster")).containsExactly("C1");
+    }
 }
