@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.natsbroker.broker.runtime.Await;
 import java.time.Duration;
@@ -60,20 +61,22 @@ class JetStreamStreamTest extends JetStreamConformance {
     }
 
     @Test
-    void shouldLetAnUpdateEscapeTheUniquenessOfAWorkQueuesConsumers() {
+    void shouldLetOnlyTheSoleConsumerOfAWorkQueueDropItsFilter() {
+        assumeFalse(TestServer.isReference(), "nats-server before 2.15.4 lets two consumers share a job");
         // given
         js.stream("S28", "'retention':'workqueue'");
         js.consumer("S28", "A", "'filter_subject':'S28.a'");
         js.consumer("S28", "B", "'filter_subject':'S28.b'");
-        String another = "{'stream_name':'S28','config':{'durable_name':'C','ack_policy':'explicit'}}";
+        String unfiltered = "{'stream_name':'S28','config':{'durable_name':'B','ack_policy':'explicit'}}";
 
         // when
-        JsonNode updated = js.consumer("S28", "B", "");
-        String created = js.api("CONSUMER.CREATE.S28.C", another);
+        String besideAnother = js.api("CONSUMER.CREATE.S28.B", unfiltered);
+        js.api("CONSUMER.DELETE.S28.A", "");
+        JsonNode alone = js.consumer("S28", "B", "");
 
         // then
-        assertThat(updated.path("config").has("filter_subject")).isFalse();
-        assertThat(created).contains("\"err_code\":10099");
+        assertThat(besideAnother).contains("\"err_code\":10099");
+        assertThat(alone.path("config").has("filter_subject")).isFalse();
     }
 
     @Test

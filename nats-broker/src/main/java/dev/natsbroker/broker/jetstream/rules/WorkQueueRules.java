@@ -30,28 +30,25 @@ public final class WorkQueueRules {
                 config.ackPolicy() != AckPolicy.EXPLICIT && config.ackPolicy() != AckPolicy.FLOW_CONTROL,
                 JetStreamError.CONSUMER_WORK_QUEUE_REQUIRES_EXPLICIT_ACK);
         rejectIf(config.deliverPolicy() != DeliverPolicy.ALL, JetStreamError.CONSUMER_WORK_QUEUE_NOT_DELIVER_ALL);
-        if (others.stream().allMatch(WorkQueueRules::isInternal)) {
-            return;
-        }
-        rejectIf(config.filters().isEmpty(), JetStreamError.CONSUMER_WORK_QUEUE_MULTIPLE_UNFILTERED);
         checkOverlap(config, others);
     }
 
     /**
-     * Rejects an update that would share messages. As in nats-server, removing the filter is not detected.
+     * Rejects an update that would share messages.
      *
      * @param others the configurations of all other consumers of the stream
      */
     public static void checkUpdate(ConsumerConfig config, StreamConfig stream, Collection<ConsumerConfig> others) {
-        if (stream.retention() == RetentionPolicy.WORK_QUEUE) {
+        if (stream.retention() == RetentionPolicy.WORK_QUEUE && !isInternal(config)) {
             checkOverlap(config, others);
         }
     }
 
     private static void checkOverlap(ConsumerConfig config, Collection<ConsumerConfig> others) {
-        if (config.filters().isEmpty()) {
+        if (others.stream().allMatch(WorkQueueRules::isInternal)) {
             return;
         }
+        rejectIf(config.filters().isEmpty(), JetStreamError.CONSUMER_WORK_QUEUE_MULTIPLE_UNFILTERED);
         List<String> taken = new ArrayList<>();
         for (ConsumerConfig other : others) {
             if (!isInternal(other)) {

@@ -102,4 +102,19 @@ class ConsumerConfigRulesTest {
         assertThat(rejection(() -> WorkQueueRules.checkNew(all, queue, List.of(some))))
                 .startsWith("10099 ");
     }
+
+    @Test
+    void shouldLeaveTheConsumersOfSourcesOutOfAWorkQueuesUpdates() {
+        StreamConfig queue = StreamConfig.builder()
+                .name("Q")
+                .retention(RetentionPolicy.WORK_QUEUE)
+                .build();
+        ConsumerConfig worker = ConsumerConfig.builder().build();
+        ConsumerConfig ofSource = worker.toBuilder().sourcing(true).build();
+
+        assertThat(rejection(() -> WorkQueueRules.checkUpdate(worker, queue, List.of(ofSource))))
+                .isEmpty();
+        assertThat(rejection(() -> WorkQueueRules.checkUpdate(ofSource, queue, List.of(worker))))
+                .isEmpty();
+    }
 }
