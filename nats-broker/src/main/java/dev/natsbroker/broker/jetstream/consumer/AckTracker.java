@@ -172,7 +172,7 @@ final class AckTracker {
             return acknowledgeOne(sequence, hasSucceeded);
         } else if (!isOwn) {
             return sequence < pending.firstSequence();
-        } else if (consumerSequence > state.floorConsumer() && sequence > state.floorStream()) {
+        } else if (sequence > state.floorStream()) {
             acknowledgeAll(sequence, consumerSequence);
             if (hasSucceeded) {
                 context.progress.succeeded();
@@ -278,11 +278,25 @@ final class AckTracker {
         }
         long[] done = context.isKeptByLimits() ? NOTHING : pendingUpTo(sequence);
         context.misses.acknowledged(0, sequence);
-        state.ackAll(sequence, consumerSequence);
+        state.ackAll(sequence, floorAfter(sequence, consumerSequence));
         hasAcked = true;
         for (long each : done) {
             context.done(each);
         }
+    }
+
+    /** A redelivery has a higher consumer sequence than the later messages that stay pending, which the floor must not pass. */
+    private long floorAfter(long sequence, long consumerSequence) {
+        if (sequence >= state.deliveredStream()) {
+            return state.deliveredConsumer();
+        }
+        int entry = pending.first();
+        while (entry != PendingMessages.NONE && pending.sequence(entry) <= sequence) {
+            entry = pending.next(entry);
+        }
+        return entry == PendingMessages.NONE
+                ? consumerSequence
+                : Math.min(consumerSequence, pending.consumerSequence(entry) - 1);
     }
 
     private void acknowledgeAllButWithheld(long upTo, long consumerSequence) {

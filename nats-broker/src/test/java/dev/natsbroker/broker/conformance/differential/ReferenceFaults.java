@@ -39,6 +39,7 @@ final class ReferenceFaults {
             ReferenceFaults::countsMessagesBeforeFutureStart,
             ReferenceFaults::retainsWhatLastPerSubjectSkips,
             ReferenceFaults::takesRemovalForAckOfAll,
+            ReferenceFaults::ignoresAckOfAllAfterARetry,
             ReferenceFaults::findsNothingUpToFutureSequence);
 
     private static final Pattern POSITION =
@@ -236,6 +237,15 @@ final class ReferenceFaults {
     /** With ack policy {@code all}, the removal of a pending message acknowledges those before it. */
     private static boolean takesRemovalForAckOfAll(Operation operation, ServerState state) {
         return removesFromTheMiddle(operation, state) && anyConsumer(state, info -> awaitsAckOfAll(info, 2));
+    }
+
+    /** With ack policy {@code all}, the ack of a redelivery raises the floor above later messages, whose acks are then ignored. */
+    private static boolean ignoresAckOfAllAfterARetry(Operation operation, ServerState state) {
+        return operation instanceof Acknowledge
+                && anyConsumer(
+                        state,
+                        info -> awaitsAckOfAll(info, 1)
+                                && info.path("num_redelivered").asInt() > 0);
     }
 
     /** A file stream has no results for {@code multi_last} if {@code up_to_seq} is beyond its end. */
