@@ -530,11 +530,19 @@ public final class Consumer implements StreamListener {
      */
     public long reset(long sequence) {
         long from = context.store.query(() -> resetRules().check(sequence));
+        StartPosition start = new StartPosition(context);
+        long last = context.store.lastSequence();
+        long[] lasts = start.isLastPerSubject() && from <= last
+                ? context.store.query(() -> start.lastOfSubjects(from, last))
+                : null;
         acks.settle(); // otherwise an ack in this batch would count as activity after the reset
         extensions.abandonHeld("the consumer was reset");
-        extensions.rewind(from, sequence == 0);
+        extensions.rewind(from, sequence == 0 && lasts == null);
+        if (lasts != null) {
+            context.cursor.moveTo(lasts, last + 1);
+        }
         context.misses.deliveredAgainFrom(from);
-        state.start(from, 0);
+        state.start(from, lasts == null ? 0 : last);
         context.withheldLimit.forgetSent();
         redelivery.reset();
         unlogged.reset();

@@ -50,10 +50,7 @@ final class StartPosition {
             context.cursor.moveTo(Math.max(state.deliveredStream() + 1, 1));
             return;
         }
-        long[] all = lastOfSubjects(state.skipUntil());
-        int from = Arrays.binarySearch(all, state.deliveredStream() + 1);
-        long[] rest = Arrays.copyOfRange(all, from < 0 ? -from - 1 : from, all.length);
-        context.cursor.moveTo(rest, state.skipUntil() + 1);
+        context.cursor.moveTo(lastOfSubjects(state.deliveredStream() + 1, state.skipUntil()), state.skipUntil() + 1);
     }
 
     /** The earliest sequence to continue at: if the purge covered the consumer's whole filter, the first that the purge has left. */
@@ -66,7 +63,7 @@ final class StartPosition {
         return left == 0 ? store.lastSequence() + 1 : left;
     }
 
-    private boolean isLastPerSubject() {
+    boolean isLastPerSubject() {
         return switch (context.config().deliverPolicy()) {
             case LAST_PER_SUBJECT -> context.stream.config().maxMsgsPerSubject() != 1;
             default -> false;
@@ -114,6 +111,13 @@ final class StartPosition {
         } catch (ArithmeticException e) {
             return time.getEpochSecond() < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
         }
+    }
+
+    /** The last sequences of the matching subjects as of {@code end}, without those before {@code from}. */
+    long[] lastOfSubjects(long from, long end) {
+        long[] all = lastOfSubjects(end);
+        int at = Arrays.binarySearch(all, from);
+        return Arrays.copyOfRange(all, at < 0 ? -at - 1 : at, all.length);
     }
 
     /** The last sequence of each matching subject up to {@code end}, in ascending order. */

@@ -293,4 +293,18 @@ class StartAndCountTest {
 
         assertThat(fixture.inactive).isNotEmpty();
     }
+
+    @Test
+    void shouldKeepToTheLastOfEachSubjectAfterAResetAndARestart() {
+        fixture.publish("s.a", "a1");
+        fixture.publish("s.b", "b1");
+        fixture.create(c -> c.deliverPolicy(DeliverPolicy.LAST_PER_SUBJECT).filterSubject(">"));
+        fixture.next("2");
+        fixture.publish("s.b", "b2");
+
+        fixture.lane.run(() -> fixture.consumer().reset(0));
+        fixture.restart();
+
+        assertThat(all()).containsExactly("a1", "b2");
+    }
 }
