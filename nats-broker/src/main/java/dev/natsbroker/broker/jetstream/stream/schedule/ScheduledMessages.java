@@ -112,7 +112,7 @@ public final class ScheduledMessages {
         long due = schedule == null ? MessageSchedule.NEVER : schedule.next(timeNanos, now());
         if (due != MessageSchedule.NEVER) {
             table.put(subject, sequence, due);
-        } else if (!from.hasValue(PublishHeader.SCHEDULER)) { // what one schedule publishes does not cancel another
+        } else {
             forget(subject, sequence);
         }
         if (from.hasValue(PublishHeader.SCHEDULE_NEXT) && from.hasValue(PublishHeader.SCHEDULER)) {
@@ -249,22 +249,9 @@ public final class ScheduledMessages {
         end(message.sequence(), headers); // a crash may have prevented the removal
     }
 
-    /**
-     * Whether a client has stored the last message on the subject of the schedule just read, which must not fire before the scan reaches that
-     * message.
-     */
+    /** Whether the subject of the schedule just read has a later message: the schedule must not fire before the scan reaches that. */
     private boolean isReplaced() {
-        long last = store.lastOf(message.buffer(), message.subjectOffset(), message.subjectLength());
-        if (last == message.sequence()) {
-            return false;
-        }
-        StoredMessage later = new StoredMessage();
-        if (!store.read(last, later)) {
-            return false;
-        }
-        PublishHeaders of = new PublishHeaders();
-        of.scan(later.buffer(), later.headersOffset(), later.headersLength());
-        return !of.hasValue(PublishHeader.SCHEDULER);
+        return store.lastOf(message.buffer(), message.subjectOffset(), message.subjectLength()) > message.sequence();
     }
 
     /** Stops the timer permanently. */

@@ -252,7 +252,7 @@ class ScheduledMessagesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldFireAlthoughAnotherScheduleHasPublishedToItsSubject(boolean restarts) {
+    void shouldEndWhenAnotherSchedulePublishesToItsSubject(boolean restarts) {
         schedule("@at 2026-11-25T12:05:00Z");
         fixture.publish("s.early", "", "Nats-Schedule: @at 2026-11-25T12:01:00Z", "Nats-Schedule-Target: s.plan");
         fixture.advance(Duration.ofMinutes(2));
@@ -263,7 +263,7 @@ class ScheduledMessagesTest {
 
         fixture.advance(Duration.ofMinutes(4));
 
-        assertThat(lastOf("s.target")).contains("Nats-Scheduler: s.plan");
+        assertThat(lastOf("s.target")).isEqualTo("none");
     }
 
     @Test
