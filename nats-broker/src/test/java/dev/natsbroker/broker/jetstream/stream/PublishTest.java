@@ -442,6 +442,18 @@ class PublishTest {
     }
 
     @Test
+    void shouldNotAnswerInAnOverloadWithoutAcks() {
+        try (var s = new StreamFixture(builder -> builder.noAck(true))) {
+            s.lane().run(() -> {
+                var message = new dev.natsbroker.broker.message.Message();
+                message.point("s.1_INBOX.9".getBytes(), 0, 3, 3, 8);
+                s.stream().receiver().refused(message);
+            });
+            assertThat(s.answers()).isEmpty();
+        }
+    }
+
+    @Test
     void shouldAppendForMirrorsWithGaps() {
         try (var s = new StreamFixture(c -> c.subjects(List.of()))) {
             s.lane().run(() -> {

@@ -206,7 +206,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
 
     /** Rejects a message that arrived while the lane's queue was full. */
     public void tooMany(byte[] reply, int offset, int length) {
-        acks.tooMany(reply, offset, length);
+        acks.tooMany(reply, offset, context.config().noAck() ? 0 : length);
     }
 
     /** Handles a message that was queued for the lane while the stream stopped. If this leader was deposed, the next one may have received it too. */
