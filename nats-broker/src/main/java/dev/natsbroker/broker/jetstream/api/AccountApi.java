@@ -68,8 +68,8 @@ record AccountApi(ApiContext context, StreamAdmin admin) {
         return new AccountTier(
                 tier.stored(usage, true),
                 tier.stored(usage, false),
-                tier.maxBytes(streams, true),
-                tier.maxBytes(streams, false),
+                tier.reportedAsReserved(streams, true),
+                tier.reportedAsReserved(streams, false),
                 tier.count(streams),
                 tier.consumers(usage),
                 limits);

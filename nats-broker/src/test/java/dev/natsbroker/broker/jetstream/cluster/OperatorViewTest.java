@@ -127,7 +127,7 @@ class OperatorViewTest {
                 "a reservation on each server",
                 () -> ofAll("/jsz", "/reserved_storage").stream()
                         .allMatch(reserved -> reserved.asLong() == 4 * MAX_BYTES));
-        assertThat(app.ok("INFO", "").path("reserved_storage").asLong()).isEqualTo(4 * MAX_BYTES);
+        assertThat(app.ok("INFO", "").path("reserved_storage").asLong()).isEqualTo(3 * 4 * MAX_BYTES);
     }
 
     @Test

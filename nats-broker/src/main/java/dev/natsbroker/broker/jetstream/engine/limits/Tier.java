@@ -65,8 +65,11 @@ public record Tier(JetStreamAccountOptions limits, int replicas) {
                 .sum();
     }
 
-    /** The sum of the streams' {@code max_bytes}, regardless of replicas, which account info reports as reserved. */
-    public long maxBytes(List<StreamConfig> streams, boolean memory) {
+    /** What account info reports as reserved. The total of an account with tiers counts each stream once, as its tier does. */
+    public long reportedAsReserved(List<StreamConfig> streams, boolean memory) {
+        if (limits.tiers().isEmpty()) {
+            return reserved(streams, memory);
+        }
         return configs(streams, memory)
                 .mapToLong(config -> Math.max(0, config.maxBytes()))
                 .sum();
