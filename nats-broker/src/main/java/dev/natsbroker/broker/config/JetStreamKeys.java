@@ -74,7 +74,8 @@ public final class JetStreamKeys {
     public static final Option<@Nullable String> DOMAIN = BLOCK.text("domain")
             .range((name, domain) -> domain == null ? null : JetStreamOptions.problemOfDomain(domain))
             .fixed("JetStreamDomain")
-            .doc("domain name, one token; also serves the API on `$JS.<domain>.API`");
+            .doc(
+                    "domain name, one token other than `ACK`, `FC`, `SNAPSHOT` and `EVENT`; also serves the API on `$JS.<domain>.API`");
     public static final Option<Duration> SYNC_INTERVAL = BLOCK.option(
                     OptionType.custom(String.class, OptionType.DURATION.parser()),
                     Duration.ofMinutes(2),

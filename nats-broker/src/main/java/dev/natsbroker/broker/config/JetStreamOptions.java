@@ -56,6 +56,7 @@ public record JetStreamOptions(
         ExtensionHint extensionHint,
         Map<String, String> defaultDomains,
         EncryptionOptions encryption) {
+    static final String DOMAIN_ADVICE = "use one word other than ACK, FC, SNAPSHOT and EVENT";
 
     /** Selects a share of the memory or disk that is determined at startup. */
     public static final long AUTOMATIC = -1;
@@ -101,6 +102,10 @@ public record JetStreamOptions(
         if (domain.chars().anyMatch(c -> c <= ' ' || c == 0x7f)) {
             return "invalid domain name: derived " + GoFormat.quote("$JS." + domain + ".API.>")
                     + " is not a valid subject";
+        }
+        // $JS.<domain>.API would overlap the subjects of acks, flow control, snapshots and advisories.
+        if (domain.matches("ACK|FC|SNAPSHOT|EVENT")) {
+            return "invalid domain name: " + GoFormat.quote(domain) + " is reserved; " + DOMAIN_ADVICE;
         }
         return null;
     }

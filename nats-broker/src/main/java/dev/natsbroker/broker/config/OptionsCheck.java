@@ -200,7 +200,7 @@ final class OptionsCheck {
         }
         if (!domain.isEmpty() && JetStreamOptions.problemOfDomain(domain) != null) {
             throw new ConfigException("default_js_domain contains account " + name + " with invalid domain name "
-                    + GoFormat.quote(domain));
+                    + GoFormat.quote(domain) + ": " + JetStreamOptions.DOMAIN_ADVICE);
         }
         if (options.authorization().operator().isEnabled()) {
             if (!NkeyText.isPublic(account, NkeyText.ACCOUNT)) {
@@ -365,8 +365,8 @@ final class OptionsCheck {
         }
         String domain = mqtt.jsDomain();
         if (domain != null && JetStreamOptions.problemOfDomain(domain) != null) {
-            throw new ConfigException("mqtt js_domain " + GoFormat.quote(domain)
-                    + " is not a domain name: use one without blanks, dots and wildcards");
+            throw new ConfigException("mqtt js_domain " + GoFormat.quote(domain) + " is not a domain name: "
+                    + JetStreamOptions.DOMAIN_ADVICE + ", without dots and wildcards");
         }
     }
 

@@ -250,4 +250,10 @@ class JetStreamConfigTest {
                 .isThrownBy(() -> JetStreamOptions.builder().lanes(-1).build())
                 .withMessage("lanes -1 is out of range: use 1 or more, or 0 for a default based on the machine");
     }
+
+    @Test
+    void shouldTakeDomainsThatOnlyResembleReservedOnes() {
+        assertThat(JetStreamOptions.builder().domain("event").build().domain()).isEqualTo("event");
+        assertThat(JetStreamOptions.builder().domain("EVENTS").build().domain()).isEqualTo("EVENTS");
+    }
 }

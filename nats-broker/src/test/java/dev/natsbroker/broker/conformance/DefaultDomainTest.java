@@ -44,6 +44,10 @@ class DefaultDomainTest {
             default_js_domain { J: hub }           | contains account name "J" with enabled JetStream
             default_js_domain { S: hub }           | system account "S" can not be in default_js_domain
             default_js_domain { A: "a b" }         | contains account "A" with invalid domain name "a b"
+            default_js_domain { A: ACK }           | invalid domain name "ACK": use one word other than ACK, FC, SNAPSHOT and EVENT
+            jetstream { domain: FC }               | invalid domain name: "FC" is reserved
+            jetstream { domain: SNAPSHOT }         | invalid domain name: "SNAPSHOT" is reserved
+            jetstream { domain: EVENT }            | invalid domain name: "EVENT" is reserved
             jetstream { extension_hint: perhaps }  | extension_hint "perhaps" is not known: use will_extend or no_extend
             """)
     void shouldRejectWhatCannotWork(String line, String error) {
