@@ -1,9 +1,12 @@
 package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -204,5 +207,81 @@ class JetStreamConsumerTest extends JetStreamConformance {
         assertThat(push.subject()).endsWith(".PUSH");
         assertThat(pull.subject()).endsWith(".PULL");
         assertThat(js.api("CONSUMER.NAMES.C80", "")).contains("\"total\":0");
+    }
+
+    private List<JetStreamWire.Message> retryTheFirstOfThree(String stream) {
+        assumeFalse(TestServer.isReference(), "nats-server before 2.15.3 ignores the other two from then on");
+        js.stream(stream, "");
+        js.consumer(stream, "C", "'ack_policy':'all'");
+        List<JetStreamWire.Message> delivered = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            js.publish(stream + ".a", "x");
+            delivered.add(js.fetch(stream, "C"));
+        }
+        js.ack(delivered.getFirst(), "-NAK");
+        js.ack(js.fetch(stream, "C"), "");
+        return delivered;
+    }
+
+    @Test
+    void shouldCountAnAckOfAllAfterARetry() {
+        List<JetStreamWire.Message> delivered = retryTheFirstOfThree("ALL1");
+
+        js.ack(delivered.getLast(), "");
+
+        JsonNode info = js.info("ALL1", "C");
+        assertThat(info.path("num_ack_pending").asInt()).isZero();
+        assertThat(info.at("/ack_floor/consumer_seq").asInt()).isEqualTo(4);
+        assertThat(info.at("/ack_floor/stream_seq").asInt()).isEqualTo(3);
+    }
+
+    @Test
+    void shouldCountANakAfterTheAckOfARetryUnderPolicyAll() {
+        List<JetStreamWire.Message> delivered = retryTheFirstOfThree("ALL2");
+        js.publish("ALL2.a", "later");
+
+        js.ack(delivered.getLast(), "-NAK");
+
+        assertThat(js.fetch("ALL2", "C").sequence()).isEqualTo("3");
+        assertThat(js.info("ALL2", "C").at("/ack_floor/consumer_seq").asInt()).isOne();
+    }
+
+    @Test
+    void shouldDeliverTheLastOfEachSubjectAfterAReset() {
+        assumeFalse(TestServer.isReference(), "nats-server 2.15.1 delivers outdated values");
+        js.stream("LAST", "");
+        List.of("a", "a", "b", "b", "c", "c").forEach(key -> js.publish("LAST." + key, "x"));
+        js.consumer("LAST", "C", "'deliver_policy':'last_per_subject','filter_subject':'LAST.*'");
+        js.ack(js.fetch("LAST", "C"), "");
+        js.fetch("LAST", "C");
+        js.publish("LAST.b", "x");
+
+        JsonNode reset = js.apiJson("CONSUMER.RESET.LAST.C", "");
+        js.publish("LAST.c", "x");
+
+        assertThat(reset.path("num_pending").asInt()).isEqualTo(2);
+        assertThat(List.of(js.fetch("LAST", "C"), js.fetch("LAST", "C"), js.fetch("LAST", "C")))
+                .extracting(JetStreamWire.Message::sequence)
+                .containsExactly("6", "7", "8");
+    }
+
+    @Test
+    void shouldTakeAHeartbeatOfUpToAMinuteWithAcksByFlowControl() {
+        assumeFalse(TestServer.isReference(), "nats-server 2.15.1 sets one second");
+        js.stream("BEAT", "");
+        String flow = "'ack_policy':'flow_control','deliver_subject':'deliver.BEAT'";
+
+        assertThat(js.consumer("BEAT", "A", flow).at("/config/idle_heartbeat").asLong())
+                .isEqualTo(1_000_000_000L);
+        assertThat(js.consumer("BEAT", "B", flow + ",'idle_heartbeat':60000000000")
+                        .at("/config/idle_heartbeat")
+                        .asLong())
+                .isEqualTo(60_000_000_000L);
+        assertThat(rejection("BEAT", flow + ",'idle_heartbeat':61000000000"))
+                .startsWith("10052 flow control ack policy heartbeat needs to be between 1s and 1m0s")
+                .contains("1m1s");
+        assertThat(rejection("BEAT", flow + ",'idle_heartbeat':999000000"))
+                .startsWith("10052 ")
+                .contains("999ms");
     }
 }

@@ -149,4 +149,18 @@ class SourceFindingsTest extends ConsumerScenarioFixture {
             server.api("STREAM.DELETE.S", "");
         }
     }
+
+    @Test
+    void shouldNotTakeALongHeartbeatForSilence() {
+        server.stream("S", "");
+        server.consumer(",'ack_policy':'flow_control','deliver_subject':'link','idle_heartbeat':60000000000");
+        server.stream("M", ",'mirror':{'name':'S','consumer':{'name':'C','deliver_subject':'link'}}");
+        server.publish("S", 1);
+        server.awaitLast("M", 1);
+
+        for (int seconds = 0; seconds < 50; seconds += 5) {
+            server.pass(5);
+            assertThat(server.broker().get("/findingsz").body()).doesNotContain("source_failing");
+        }
+    }
 }

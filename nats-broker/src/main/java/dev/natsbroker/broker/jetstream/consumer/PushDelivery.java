@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PushDelivery {
     private static final long LOOK_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LOOK_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(64);
+    private static final long BURST_END_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ConsumerContext context;
     private final StatusMessages statuses;
@@ -26,6 +27,7 @@ final class PushDelivery {
     private final Runnable onOpen;
     private final ResettableTimer look;
     private final ResettableTimer heartbeat;
+    private final ResettableTimer burstEnd;
     private final Reader reader = new Reader();
     private byte[] target = {};
     private byte @Nullable [] group;
@@ -53,6 +55,7 @@ final class PushDelivery {
         this.onOpen = onOpen;
         this.look = new ResettableTimer(context.timers, context.clock, this::isOpen);
         this.heartbeat = new ResettableTimer(context.timers, context.clock, this::beat);
+        this.burstEnd = new ResettableTimer(context.timers, context.clock, this::askAfterBurst);
         this.lostNanos = context.clock.nanoTime();
         this.lastSentNanos = lostNanos;
     }
@@ -117,6 +120,7 @@ final class PushDelivery {
         look.cancel();
         target = new byte[0];
         heartbeat.cancel();
+        burstEnd.cancel();
         open = false;
     }
 
@@ -187,6 +191,22 @@ final class PushDelivery {
         lastSentNanos = nowNanos;
         lookNanos = LOOK_MIN_NANOS;
         flowControl.sent(size, target);
+        awaitEndOfBurst(nowNanos);
+    }
+
+    /** Only a flow control reply acknowledges the last messages of a burst, which must not wait for a long heartbeat. */
+    private void awaitEndOfBurst(long fromNanos) {
+        if (flowControl.acknowledges() && context.config().idleHeartbeatNanos() > BURST_END_NANOS) {
+            burstEnd.at(fromNanos + BURST_END_NANOS);
+        }
+    }
+
+    private void askAfterBurst() {
+        if (context.clock.nanoTime() - lastSentNanos < BURST_END_NANOS) {
+            awaitEndOfBurst(lastSentNanos);
+        } else if (isOpen()) {
+            flowControl.askForPending(target);
+        }
     }
 
     /** Called when {@code max_ack_pending} is reached. */
@@ -197,6 +217,7 @@ final class PushDelivery {
     }
 
     boolean answered(Message reply) {
+        awaitEndOfBurst(context.clock.nanoTime()); // the reply may not cover the latest deliveries
         return flowControl.answered(reply);
     }
 

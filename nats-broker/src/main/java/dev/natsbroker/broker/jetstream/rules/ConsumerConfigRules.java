@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ConsumerConfigRules {
     static final long FLOW_CONTROL_HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FLOW_CONTROL_HEARTBEAT_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String NAME_RULE = " can not contain '.', '*', '>', '\\', '/'";
     private static final long LEAST_HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -119,9 +120,11 @@ public final class ConsumerConfigRules {
         }
         rejectIf(!config.isPush(), JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_PUSH);
         rejectIf(!config.flowControl(), JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_FLOW_CONTROL);
+        long heartbeat = config.idleHeartbeatNanos();
         rejectIf(
-                config.idleHeartbeatNanos() != FLOW_CONTROL_HEARTBEAT_NANOS,
-                "flow control ack policy heartbeat needs to be 1s");
+                heartbeat < FLOW_CONTROL_HEARTBEAT_NANOS || heartbeat > FLOW_CONTROL_HEARTBEAT_MAX_NANOS,
+                "flow control ack policy heartbeat needs to be between 1s and 1m0s, but idle_heartbeat is "
+                        + Durations.text(heartbeat));
         rejectIf(config.maxAckPending() <= 0, JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_MAX_ACK_PENDING);
         rejectIf(
                 config.ackWaitNanos() != 0 || !config.backoffNanos().isEmpty(),

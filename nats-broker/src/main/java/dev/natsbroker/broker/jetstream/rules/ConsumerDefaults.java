@@ -81,7 +81,10 @@ final class ConsumerDefaults {
             result.priorityTimeoutNanos(PINNED_NANOS);
         }
         if (request.ackPolicy() == AckPolicy.FLOW_CONTROL && !isPedantic) {
-            result.flowControl(true).idleHeartbeatNanos(ConsumerConfigRules.FLOW_CONTROL_HEARTBEAT_NANOS);
+            result.flowControl(true);
+            if (request.idleHeartbeatNanos() == 0) {
+                result.idleHeartbeatNanos(ConsumerConfigRules.FLOW_CONTROL_HEARTBEAT_NANOS);
+            }
         }
         return result.build();
     }

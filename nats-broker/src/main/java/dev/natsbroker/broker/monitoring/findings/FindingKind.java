@@ -74,7 +74,7 @@ public enum FindingKind {
     REPLICA_LAGGING("streams", "a replica is down or behind", ""),
     MOVE_STALLED("streams", "a move makes no progress", ""),
     MESSAGES_REFUSED("streams", "recent [refusals](refusals.md)", ""),
-    SOURCE_FAILING("streams", "", "an error, or no response from the origin for 30 s"),
+    SOURCE_FAILING("streams", "", "an error, or no response from the origin"),
     SOURCE_LAGGING("streams", "over 10,000 messages behind the origin", ""),
     SOURCE_MISSED("streams", "the origin recently removed messages before they were copied", ""),
     WORK_STALLED(

@@ -121,7 +121,9 @@ final class StreamChecks {
                         inspection.now().date())
                 : Duration.ofNanos(origin.activeNanos());
         ApiError error = origin.error();
-        if (error != null || silence.compareTo(SILENCE) > 0) {
+        // Once it has heard its origin, the stream reports a silence itself: only it knows the interval of the
+        // heartbeats.
+        if (error != null || (origin.activeNanos() < 0 && silence.compareTo(SILENCE) > 0)) {
             inspection.add(stream.part(origin.name())
                     .problem(FindingKind.SOURCE_FAILING, "receives no messages from " + origin.name())
                     .because(

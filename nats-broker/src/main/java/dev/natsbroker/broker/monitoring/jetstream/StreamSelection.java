@@ -14,13 +14,11 @@ import dev.natsbroker.broker.subject.SubjectIndex;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The options of {@code /jsz} that select streams, so that a response stays small with thousands of them. Used by the thread of one request. */
 final class StreamSelection {
     private static final double NEARLY_FULL = 0.8;
-    private static final long SILENT_SOURCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final String name;
     private final boolean attention;
@@ -89,11 +87,7 @@ final class StreamSelection {
     }
 
     private static boolean isBehind(@Nullable StreamSourceInfo source) {
-        return source != null
-                && (source.error() != null
-                        || source.lag() > 0
-                        || source.activeNanos() < 0
-                        || source.activeNanos() > SILENT_SOURCE_NANOS);
+        return source != null && (source.error() != null || source.lag() > 0 || source.activeNanos() < 0);
     }
 
     private static boolean rejectsSoon(StreamInfo info) {

@@ -258,4 +258,39 @@ class PushConsumerTest {
 
         assertThat(inbox.take()).hasSize(1);
     }
+
+    @Test
+    void shouldAskForTheAckOfABurstASecondAfterItsEnd() {
+        Inbox inbox = fixture.lane.subscribe("d");
+        fixture.create(c -> c.deliverSubject("d")
+                .ackPolicy(AckPolicy.FLOW_CONTROL)
+                .ackWaitNanos(0)
+                .flowControl(true)
+                .idleHeartbeatNanos(Duration.ofMinutes(1).toNanos()));
+        fixture.publish("s.a", "1");
+        fixture.advance(Duration.ofMillis(600));
+        fixture.publish("s.a", "2");
+        fixture.advance(Duration.ofMillis(600));
+        assertThat(payloads(inbox.take())).containsExactly("1", "2");
+
+        fixture.advance(Duration.ofMillis(400));
+
+        List<Received> request = inbox.take();
+        assertThat(ConsumerFixture.statuses(request)).singleElement().asString().contains("FlowControl Request");
+
+        // A burst that ends while that request is open gets its own.
+        fixture.publish("s.a", "3");
+        fixture.advance(Duration.ofSeconds(2));
+        assertThat(payloads(inbox.take())).containsExactly("3");
+        fixture.lane.publish(
+                String.valueOf(request.getFirst().reply()),
+                null,
+                "NATS/1.0\r\nNats-Last-Consumer: 2\r\nNats-Last-Stream: 2\r\n\r\n",
+                "");
+        fixture.advance(Duration.ofSeconds(1));
+        assertThat(ConsumerFixture.statuses(inbox.take()))
+                .singleElement()
+                .asString()
+                .contains("FlowControl Request");
+    }
 }

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.JsonName;
 import dev.natsbroker.broker.json.Unsigned;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The relevant fields of an origin's response to a mirror's or source's consumer request. */
@@ -18,7 +19,12 @@ record OriginAnswer(
         @Unsigned long numPending,
         @JsonName("ts") @Nullable Instant time) {
 
-    record Config(String deliverSubject, String ackPolicy, boolean direct, boolean sourcing) {}
+    record Config(
+            String deliverSubject,
+            String ackPolicy,
+            @JsonName("idle_heartbeat") long idleHeartbeatNanos,
+            boolean direct,
+            boolean sourcing) {}
 
     record Delivered(@Unsigned long consumerSeq, @Unsigned long streamSeq) {}
 
@@ -59,6 +65,12 @@ record OriginAnswer(
 
     String deliverSubject() {
         return config.deliverSubject;
+    }
+
+    /** The silence after which the consumer counts as lost: three heartbeats, of which none is longer than a minute. */
+    long stalledNanos() {
+        long heartbeat = Math.clamp(config.idleHeartbeatNanos, 0, TimeUnit.MINUTES.toNanos(1));
+        return Math.max(OriginRequest.STALLED_NANOS, 3 * heartbeat);
     }
 
     boolean acknowledgesByFlow() {

@@ -42,8 +42,8 @@ abstract class OriginLink implements OriginHandshake.Listener {
     private static final long BACKOFF_MAX_NANOS = TimeUnit.MINUTES.toNanos(2);
     private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Long enough for one reconnect, so that a new leader of the origin causes no error. */
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
+    /** A silence is reported only after the time for one reconnect, so that a new leader of the origin causes no error. */
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final byte[] NO_CONSUMER = {};
     private static final EndedDelays NO_NOTICE = new EndedDelays(0, 0, List.of());
@@ -74,7 +74,9 @@ abstract class OriginLink implements OriginHandshake.Listener {
     /** Whether the last copied message no longer fits through the connection. */
     private boolean startsAfterPosition;
 
-    /** The silence after which the link reconnects. */
+    /** The silence that the heartbeats of the latest consumer explain. */
+    private long stalledNanos = OriginRequest.STALLED_NANOS;
+    /** The silence after which the link reconnects, if that is longer. */
     private long timeoutNanos = OriginRequest.STALLED_NANOS;
 
     private final OriginHandshake handshake;
@@ -253,6 +255,7 @@ abstract class OriginLink implements OriginHandshake.Listener {
         deliverySequence = 0;
         receivedSequence = answer.deliveredSequence();
         acknowledges = answer.acknowledgesByFlow();
+        stalledNanos = answer.stalledNanos();
         lag = answer.numPending();
         heardNanos = now();
         heard = true;
@@ -291,12 +294,13 @@ abstract class OriginLink implements OriginHandshake.Listener {
     }
 
     private void checkHealth() {
-        long left = timeoutNanos - (now() - heardNanos);
+        long timeout = Math.max(timeoutNanos, stalledNanos);
+        long left = timeout - (now() - heardNanos);
         if (left > 0) {
             health = timers().after(left, this::checkHealth);
         } else if (acknowledges) {
             // The reset discards the deliveries in transit, so a slow line needs more time on the next attempt.
-            timeoutNanos = Math.min(2 * timeoutNanos, BACKOFF_MAX_NANOS);
+            timeoutNanos = Math.min(2 * timeout, BACKOFF_MAX_NANOS);
             retry();
         } else {
             // The subscription stays until there is another consumer: deliveries may only be delayed by a slow line.
@@ -522,7 +526,9 @@ abstract class OriginLink implements OriginHandshake.Listener {
             return JetStreamError.SOURCE_CONSUMER_STALLED.toError();
         }
         ApiError known = error != null ? error : obstacle;
-        return known == null && now() - heardNanos > SILENCE_NANOS ? setupFailed("the origin does not respond") : known;
+        return known == null && now() - heardNanos > stalledNanos + RECONNECT_NANOS
+                ? setupFailed("the origin does not respond")
+                : known;
     }
 
     private Timers timers() {

@@ -457,4 +457,20 @@ class MirrorLinkTest {
         assertThat(fixture.store().lastSequence()).isEqualTo(2);
         assertThat(info().error()).isNotNull();
     }
+
+    @Test
+    void shouldWaitForThreeHeartbeatsOfAConfiguredConsumer() {
+        startAnew(new StreamSource("O", 0, null, "", List.of(), null, new StreamConsumerSource("dur", "to.mirror")));
+        fixture.answer(
+                fixture.request(),
+                "",
+                "{\"name\":\"dur\",\"config\":{\"ack_policy\":\"flow_control\",\"idle_heartbeat\":20000000000}}");
+
+        fixture.lane().advance(Duration.ofSeconds(59));
+
+        assertThat(fixture.requests()).isEmpty();
+        assertThat(info().error()).isNull();
+        fixture.lane().advance(Duration.ofSeconds(1));
+        assertThat(fixture.request().subject()).isEqualTo("$JS.API.CONSUMER.RESET.O.dur");
+    }
 }
