@@ -38,6 +38,15 @@ public final class StoreLock implements AutoCloseable {
     /** Closing the file releases its lock. */
     private record LockedFile(FileChannel file, FileIdentity identity) {}
 
+    /** Another server holds the lock. */
+    public static final class InUseException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private InUseException(String message) {
+            super(message);
+        }
+    }
+
     private StoreLock(String key, Path root) throws IOException {
         this.key = key;
         this.root = root;
@@ -112,7 +121,7 @@ public final class StoreLock implements AutoCloseable {
     }
 
     private static IOException inUse(Path root, String who) {
-        return new IOException("The JetStream store " + root + " is in use by " + who
+        return new InUseException("The JetStream store " + root + " is in use by " + who
                 + ": stop that one, or choose another store_dir");
     }
 

@@ -13,13 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The store directory of a server that configures none: {@code nats}, {@code nats-2} and so on in the system's temporary directory. Each holds
- * the address and the name of its server, by which the next start finds it again, and is locked while the server runs. Servers without a
- * name cannot be told apart once they change their port, so such a server takes the first of their directories that is free.
+ * the address and the name of its owner, by which the next start finds it again, and is locked while a server runs. A server without a name
+ * cannot be recognized on another port, so it may use the first directory as a guest, as nats-server would.
  */
 final class DefaultStore implements AutoCloseable {
     private static final String ADDRESS = "server";
@@ -47,109 +48,98 @@ final class DefaultStore implements AutoCloseable {
         return claim(first, options);
     }
 
-    /** Without a fixed port, the name stands for the address. */
-    private static String addressOf(BrokerOptions options) {
-        ListenOptions listen = options.listen();
-        String name = options.identity().serverName();
-        return listen.port() > 0 ? listen.host() + ":" + listen.port() : Objects.requireNonNullElse(name, "any port");
-    }
-
     /**
-     * Claims the directory that the server used last time, or an unowned one.
+     * Claims the server's own directory, or else {@code first} as a guest, or else an unowned one.
      *
-     * @param first the first of the directories
-     * @throws IOException if none is available
+     * @throws IOException if another server uses its own, or none is available
      */
     static DefaultStore claim(Path first, BrokerOptions options) throws IOException {
-        Owner self = new Owner(
-                addressOf(options),
-                Objects.requireNonNullElse(options.identity().serverName(), ""));
+        int port = options.listen().port();
+        String name = Objects.requireNonNullElse(options.identity().serverName(), "");
+        // Without a fixed port, the name stands for the address.
+        Owner self =
+                new Owner(port > 0 ? options.listen().host() + ":" + port : name.isEmpty() ? "any port" : name, name);
         List<Path> all = IntStream.rangeClosed(1, MOST)
                 .mapToObj(number -> number == 1 ? first : first.resolveSibling(first.getFileName() + "-" + number))
                 .toList();
         List<Path> existing = all.stream().filter(Files::exists).toList();
-        for (Rule rule : rulesOf(self, options)) {
-            DefaultStore claimed = claimAny(existing, rule, self);
-            if (claimed != null) {
-                return claimed;
+        // The store of a cluster's member suits no other server, and no other store suits a member.
+        boolean mayBeGuest = port > 0 && name.isEmpty() && !options.hasJetStreamCluster() && !isOfMember(first);
+        List<Rule> rules = List.of(
+                new Rule(existing, owner -> owner.isAt(self.address) && owner.mayBeNamed(name), self, port > 0),
+                new Rule(
+                        existing,
+                        owner -> owner.isAt(ListenOptions.DEFAULT_HOST + ":" + port) && owner.mayBeNamed(name),
+                        self,
+                        true),
+                new Rule(existing, owner -> !name.isEmpty() && name.equals(owner.name), self, false),
+                new Rule(existing, owner -> owner.isAt(self.address), self, port > 0),
+                new Rule(List.of(first), owner -> mayBeGuest && !owner.isAt("") && owner.mayBeNamed(""), null, false),
+                new Rule(all, owner -> owner.isAt(""), self, false));
+        for (Rule rule : rules) {
+            for (Path directory : rule.directories) {
+                StoreLock lock = rule.claim(directory);
+                if (lock != null) {
+                    return new DefaultStore(directory, lock);
+                }
             }
         }
-        DefaultStore unowned =
-                claimAny(all, (directory, owner) -> owner.address().isEmpty(), self);
-        if (unowned == null) {
-            throw new IOException(
-                    "All of " + first + " to " + first + "-" + MOST + " belong to other servers: name a store_dir");
-        }
-        return unowned;
+        throw new IOException(
+                "All of " + first + " to " + first + "-" + MOST + " belong to other servers: name a store_dir");
     }
 
-    /** The directories that may be the server's, the most certain first. */
-    private static List<Rule> rulesOf(Owner self, BrokerOptions options) {
-        String onAllInterfaces =
-                ListenOptions.DEFAULT_HOST + ":" + options.listen().port();
-        boolean isNamed = options.identity().serverName() != null;
-        return List.of(
-                (directory, owner) -> owner.address().equals(self.address()) && owner.mayBeNamedLike(self),
-                (directory, owner) -> owner.address().equals(onAllInterfaces) && owner.mayBeNamedLike(self),
-                (directory, owner) -> isNamed && Objects.equals(owner.name(), self.name()),
-                (directory, owner) -> owner.address().equals(self.address()),
-                // The store of a cluster's member suits no other server, and no other store suits a member.
-                (directory, owner) -> !isNamed
-                        && owner.mayBeNamedLike(self)
-                        && !options.hasJetStreamCluster()
-                        && !isOfMember(directory));
-    }
-
-    private static boolean isOfMember(Path directory) throws IOException {
+    private static boolean isOfMember(Path directory) {
         Path data = JetStreamOptions.builder().storeDirectory(directory).build().dataDirectory();
-        return Files.exists(StoreHome.in(Disk.system(), data).resolve("cluster").resolve("identity"));
-    }
-
-    private static @Nullable DefaultStore claimAny(List<Path> directories, Rule rule, Owner self) {
-        for (Path directory : directories) {
-            DefaultStore claimed = tryClaim(directory, rule, self);
-            if (claimed != null) {
-                return claimed;
-            }
-        }
-        return null;
-    }
-
-    /** Claims the directory if the rule holds; null if it does not, or if the directory may not be used. */
-    private static @Nullable DefaultStore tryClaim(Path directory, Rule rule, Owner self) {
         try {
-            if (!rule.holds(directory, Owner.of(directory))) {
-                return null; // not locked, because its owner may be locking it right now
-            }
-            PrivateFiles.createDirectories(directory);
-            StoreLock lock = StoreLock.take(directory);
-            DefaultStore claimed = null;
-            try {
-                if (rule.holds(directory, Owner.of(directory))) {
-                    Files.writeString(directory.resolve(ADDRESS), self.address());
-                    Files.writeString(directory.resolve(NAME), Objects.requireNonNull(self.name()));
-                    claimed = new DefaultStore(directory, lock);
-                }
-                return claimed;
-            } finally {
-                if (claimed == null) {
-                    lock.close();
-                }
-            }
+            return Files.exists(
+                    StoreHome.in(Disk.system(), data).resolve("cluster").resolve("identity"));
         } catch (IOException e) {
-            return null; // in use, or another user's
+            return true; // another user's, and no more usable
         }
-    }
-
-    private interface Rule {
-        boolean holds(Path directory, Owner owner) throws IOException;
     }
 
     /**
-     * The server that has used a directory last.
+     * Directories that a server may use.
      *
-     * @param address empty if there was none
-     * @param name empty if it had none; null if the directory does not record it
+     * @param next the owner from then on; null for a guest
+     * @param isCertain whether they are the server's own, so that it must not start empty while one is in use
+     */
+    private record Rule(
+            List<Path> directories,
+            Predicate<Owner> suits,
+            @Nullable Owner next,
+            boolean isCertain) {
+        /** Null if the directory does not suit, or may not be used. */
+        @Nullable
+        StoreLock claim(Path directory) throws IOException {
+            StoreLock lock = null;
+            try {
+                if (suits.test(Owner.of(directory))) { // before the lock, because its owner may be locking it right now
+                    PrivateFiles.createDirectories(directory);
+                    lock = StoreLock.take(directory);
+                    if (suits.test(Owner.of(directory))) {
+                        if (next != null) {
+                            Files.writeString(directory.resolve(ADDRESS), next.address);
+                            Files.writeString(directory.resolve(NAME), Objects.requireNonNull(next.name));
+                        }
+                        return lock;
+                    }
+                }
+            } catch (IOException e) {
+                if (isCertain && e instanceof StoreLock.InUseException) {
+                    throw e;
+                }
+            }
+            if (lock != null) {
+                lock.close();
+            }
+            return null;
+        }
+    }
+
+    /**
+     * @param address empty if the directory has no owner
+     * @param name empty if the owner has none; null if the directory does not record it
      */
     private record Owner(String address, @Nullable String name) {
         static Owner of(Path directory) throws IOException {
@@ -162,8 +152,12 @@ final class DefaultStore implements AutoCloseable {
             return Files.exists(file) ? Files.readString(file) : null;
         }
 
-        boolean mayBeNamedLike(Owner other) {
-            return name == null || name.equals(other.name);
+        boolean isAt(String other) {
+            return address.equals(other);
+        }
+
+        boolean mayBeNamed(String other) {
+            return name == null || name.equals(other);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.server.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
@@ -73,7 +74,32 @@ class DefaultStoreTest {
     void shouldFindItsStoreOnAnotherPort() throws IOException {
         assertThat(start(at(1))).isEqualTo(first);
         assertThat(start(at(2))).isEqualTo(first);
-        assertThat(start(at(0))).isEqualTo(first);
+    }
+
+    @Test
+    void shouldKeepTheDefaultStoreForItsCreator() throws IOException {
+        start(at(1));
+
+        try (DefaultStore guest = DefaultStore.claim(first, at(2))) {
+            assertThat(directoryOf(guest)).isEqualTo(first);
+            assertThatIOException()
+                    .isThrownBy(() -> start(at(1)))
+                    .withMessageContainingAll(first.toString(), "in use", "store_dir");
+        }
+
+        try (DefaultStore creator = DefaultStore.claim(first, at(1))) {
+            assertThat(directoryOf(creator)).isEqualTo(first);
+            assertThat(start(at(2))).isEqualTo(folder.resolve("nats-2"));
+            assertThat(start(at(3))).isEqualTo(folder.resolve("nats-3"));
+        }
+    }
+
+    @Test
+    void shouldUseNoStoreOfAnotherServerOnARandomPort() throws IOException {
+        start(at(1));
+
+        assertThat(start(at(0))).isEqualTo(folder.resolve("nats-2"));
+        assertThat(start(at(-1))).isEqualTo(folder.resolve("nats-2"));
     }
 
     @Test
@@ -97,7 +123,8 @@ class DefaultStoreTest {
 
         assertThat(start(member("new", 3))).isEqualTo(folder.resolve("nats-2"));
         assertThat(start(named("other", 5))).isNotEqualTo(ofSingle);
-        assertThat(start(at(4))).isEqualTo(ofSingle);
+        assertThat(start(at(4))).isNotIn(ofMember, ofSingle);
+        assertThat(start(at(2))).isEqualTo(ofSingle);
         assertThat(start(member("old", 1))).isEqualTo(ofMember);
     }
 
