@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates files and directories that only their owner can use, as nats-server does. Without POSIX modes, as on Windows, they inherit the
@@ -19,6 +19,7 @@ import java.util.Set;
 public final class PrivateFiles {
     private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> DIRECTORY = PosixFilePermissions.fromString("rwx------");
+    private static final int OF_OTHERS = 07;
 
     private PrivateFiles() {}
 
@@ -33,18 +34,24 @@ public final class PrivateFiles {
     }
 
     /**
-     * Closes a directory to other users, and with it all that it holds. Leaves that of another owner as it is, because that owner may need it.
-     * Never fails.
+     * Closes a directory, and with it all that it holds, to the users outside its group. Leaves that of another owner as it is, because that
+     * owner may need it. Never fails.
+     *
+     * @return the change, as in "from 0755 to 0750"; null if there was none
      */
-    public static void restrict(Path directory) {
+    public static @Nullable String restrict(Path directory) {
         try {
-            PosixFileAttributes found = Files.readAttributes(directory, PosixFileAttributes.class);
-            if (!DIRECTORY.containsAll(found.permissions()) && found.owner().equals(ownerOfNewFiles(directory))) {
-                Files.setPosixFilePermissions(directory, DIRECTORY);
+            // The whole mode: setting the permissions alone would clear the set-group-ID bit.
+            int mode = (int) Files.getAttribute(directory, "unix:mode") & 07777;
+            if ((mode & OF_OTHERS) != 0 && Files.getOwner(directory).equals(ownerOfNewFiles(directory))) {
+                Files.setAttribute(directory, "unix:mode", mode & ~OF_OTHERS);
+                boolean isClosed = ((int) Files.getAttribute(directory, "unix:mode") & OF_OTHERS) == 0;
+                return isClosed ? "from %04o to %04o".formatted(mode, mode & ~OF_OTHERS) : null;
             }
         } catch (UnsupportedOperationException | IOException e) {
             // The file system has no modes, takes them from its mount options, or is full. A store works all the same.
         }
+        return null;
     }
 
     /** {@code user.name} does not tell: the user of a container often has no name, and NFS maps users. */

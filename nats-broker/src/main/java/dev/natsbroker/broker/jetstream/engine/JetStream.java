@@ -141,6 +141,7 @@ public final class JetStream {
     private static JetStream open(JetStreamSetup setup, DiskVitals vitals) throws IOException {
         StoreRoot root = StoreRoot.open(
                 vitals.undeleted().over(setup.disk()), setup.options().dataDirectory());
+        root.restrict(setup.log());
         StoreEncryption.Opened opened = openEncryption(setup, root);
         MessageHeap heap = MessageHeap.ofProcess(setup.laneFactory().memory().budget());
         StoreSizes sizes = StoreSizes.of(setup.options(), root, heap);

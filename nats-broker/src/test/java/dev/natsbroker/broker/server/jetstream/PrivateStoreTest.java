@@ -7,10 +7,13 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.conformance.RawClient;
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,12 +28,27 @@ class PrivateStoreTest {
     @TempDir
     private Path folder;
 
-    private static void storeAMessage(Path store) throws InterruptedException {
-        NatsBroker broker = NatsBroker.start(BrokerOptions.builder()
-                .host("127.0.0.1")
-                .port(0)
-                .jetStream(js -> js.enabled(true).storeDirectory(store))
-                .build());
+    private final Queue<String> log = new ConcurrentLinkedQueue<>();
+
+    private void storeAMessage(Path store) throws InterruptedException {
+        NatsBroker broker = NatsBroker.builder()
+                .options(BrokerOptions.builder()
+                        .host("127.0.0.1")
+                        .port(0)
+                        .jetStream(js -> js.enabled(true).storeDirectory(store))
+                        .build())
+                .log(new ServerLog() {
+                    @Override
+                    public boolean isEnabled(Level level) {
+                        return level == Level.WARN;
+                    }
+
+                    @Override
+                    public void write(Level level, String line) {
+                        log.add(line);
+                    }
+                })
+                .start();
         try (RawClient client = RawClient.connect(broker.port())) {
             String stream = "{\"name\":\"S\"}";
             client.send("SUB r 1\r\nPUB $JS.API.STREAM.CREATE.S r " + stream.length() + "\r\n" + stream + "\r\n");
@@ -72,8 +90,24 @@ class PrivateStoreTest {
 
         storeAMessage(folder);
 
-        assertThat(modeOf(data)).isEqualTo("rwx------");
+        assertThat(modeOf(data)).isEqualTo("rwxrwx---");
         assertThat(modeOf(folder)).isEqualTo("rwxrwxr-x");
+        assertThat(log).anySatisfy(line -> assertThat(line).contains(data.toString(), "from 0775 to 0770"));
+    }
+
+    @Test
+    void shouldLeaveAStoreOpenToItsGroup() throws Exception {
+        Path data = Files.setAttribute(open(folder.resolve("jetstream")), "unix:mode", 02755);
+        storeAMessage(folder);
+        assertThat(Integer.toOctalString((int) Files.getAttribute(data, "unix:mode")))
+                .endsWith("2750");
+
+        Path closed = Files.setAttribute(open(folder.resolve("other/jetstream")), "unix:mode", 0750);
+        log.clear();
+        storeAMessage(folder.resolve("other"));
+
+        assertThat(modeOf(closed)).isEqualTo("rwxr-x---");
+        assertThat(log).noneMatch(line -> line.contains("0750"));
     }
 
     @Test

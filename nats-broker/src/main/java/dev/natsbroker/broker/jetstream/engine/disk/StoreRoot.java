@@ -5,6 +5,7 @@ import dev.natsbroker.broker.disk.PrivateFiles;
 import dev.natsbroker.broker.disk.StoreLock;
 import dev.natsbroker.broker.jetstream.store.file.StreamDirectories;
 import dev.natsbroker.broker.jetstream.store.file.format.StoreNames;
+import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,12 +68,17 @@ public final class StoreRoot implements AutoCloseable {
         for (Path parent : parentsOfNew) {
             disk.syncDirectory(parent);
         }
-        StoreLock lock = disk.lock(root);
-        if (lock != null) { // a disk in memory may use the path of a real directory
-            // Not the store directory around it, which may be shared, or be the root of a volume.
-            PrivateFiles.restrict(root);
+        return new StoreRoot(disk, root, disk.lock(root));
+    }
+
+    /** Closes the store to other users; not the store directory around it, which may be shared, or be the root of a volume. */
+    public void restrict(ServerLog log) {
+        // Without a lock, it is a disk in memory, which may use the path of a real directory.
+        String change = lock == null ? null : PrivateFiles.restrict(root);
+        if (change != null) {
+            log.warn("JetStream: changed the mode of " + root + " " + change
+                    + ", because it was open to all users; give access through its group instead");
         }
-        return new StoreRoot(disk, root, lock);
     }
 
     public Path path() {
