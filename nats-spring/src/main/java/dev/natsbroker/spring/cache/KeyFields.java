@@ -7,6 +7,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.objenesis.Objenesis;
 import org.springframework.objenesis.ObjenesisStd;
@@ -33,6 +34,18 @@ record KeyFields(Class<?> type, List<Field> fields, List<@Nullable Object> value
         if (all == null || comparesAllComponents(all.type)) {
             return all;
         }
+        // A field that equals() fills on first use must not differ between the lookup and the put.
+        boolean _ = hasEquals(all.type) && all.isEqualTo(object);
+        return identifying(object, Objects.requireNonNull(read(object, all.type)));
+    }
+
+    /** What the application's classes add to a collection, without transient fields; null if that cannot be read. */
+    static @Nullable KeyFields ofSubclass(Object collection) {
+        KeyFields own = read(collection, collection.getClass(), field -> !isOfJdk(field.getDeclaringClass()));
+        return own == null ? null : own.withoutTransient();
+    }
+
+    private static KeyFields identifying(Object object, KeyFields all) {
         if (hasEquals(all.type)) {
             Class<?> comparing = equalsOf(all.type).getDeclaringClass();
             KeyFields inherited = comparing == all.type ? null : read(object, comparing);
@@ -48,6 +61,14 @@ record KeyFields(Class<?> type, List<Field> fields, List<@Nullable Object> value
         return equalsOf(type).getDeclaringClass() != Object.class;
     }
 
+    static boolean hasEqualsOfJdk(Class<?> type) {
+        return isOfJdk(equalsOf(type).getDeclaringClass());
+    }
+
+    private static boolean isOfJdk(Class<?> type) {
+        return type.getClassLoader() == null;
+    }
+
     /** Whether this is a record with the compiler's {@code equals}, which is final. */
     static boolean comparesAllComponents(Class<?> type) {
         return type.isRecord() && Modifier.isFinal(equalsOf(type).getModifiers());
@@ -58,10 +79,15 @@ record KeyFields(Class<?> type, List<Field> fields, List<@Nullable Object> value
     }
 
     private static @Nullable KeyFields read(Object object, Class<?> type) {
+        return read(object, type, field -> true);
+    }
+
+    private static @Nullable KeyFields read(Object object, Class<?> type, Predicate<Field> counts) {
         List<Field> fields = new ArrayList<>();
-        ReflectionUtils.doWithFields(type, fields::add, field -> !Modifier.isStatic(field.getModifiers()));
+        ReflectionUtils.doWithFields(
+                type, fields::add, field -> !Modifier.isStatic(field.getModifiers()) && counts.test(field));
         // The JDK hides the fields of some of its classes.
-        if (type.getClassLoader() == null || !fields.stream().allMatch(Field::trySetAccessible)) {
+        if (isOfJdk(type) || !fields.stream().allMatch(Field::trySetAccessible)) {
             return null;
         }
         List<@Nullable Object> values = new ArrayList<>();

@@ -3,15 +3,19 @@ package dev.natsbroker.spring.cache;
 import dev.natsbroker.spring.bucket.KeyTokens;
 import dev.natsbroker.spring.cache.KeyPart.Kind;
 import java.lang.reflect.Field;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.util.ObjectUtils;
@@ -38,7 +42,14 @@ final class KeyParts {
 
     /** @throws IllegalArgumentException if the key's value cannot be determined */
     static KeyPart of(Object key) {
-        return new KeyParts(key).part(key, false);
+        KeyParts parts = new KeyParts(key);
+        try {
+            return parts.part(key, false);
+        } catch (Refusal e) {
+            throw e;
+        } catch (RuntimeException e) { // such as from the lazy collection of an entity
+            throw parts.refusalBecause("reading it throws " + e.getClass(), e);
+        }
     }
 
     /** @param isOwned whether it is within an object whose class can compare it by its content */
@@ -66,6 +77,10 @@ final class KeyParts {
         if (value.getClass().isArray()) {
             return container(value, Kind.ARRAY, Arrays.asList(ObjectUtils.toObjectArray(value)), isOwned);
         }
+        Object plain = KeyFields.hasEqualsOfJdk(value.getClass()) ? null : plainCopyOf(value);
+        if (plain != null && !value.equals(plain)) {
+            return extended(value, plain);
+        }
         return switch (value) {
             case SimpleKey arguments -> container(value, Kind.ARGUMENTS, argumentsOf(arguments), isOwned);
             case List<?> list -> container(value, Kind.LIST, list, isOwned);
@@ -78,6 +93,30 @@ final class KeyParts {
                 container(value, Kind.OPTIONAL, optional.stream().toList(), isOwned);
             default -> object(value, isOwned);
         };
+    }
+
+    /** Null unless it is a container. */
+    private static @Nullable Object plainCopyOf(Object value) {
+        return switch (value) {
+            case Set<?> set -> new LinkedHashSet<>(set);
+            case Collection<?> other -> new ArrayList<>(other);
+            case Map<?, ?> map -> new LinkedHashMap<>(map);
+            case Map.Entry<?, ?> entry -> new AbstractMap.SimpleImmutableEntry<>(entry);
+            default -> null;
+        };
+    }
+
+    /** A container whose {@code equals} compares more than its elements. */
+    private KeyPart extended(Object value, Object elements) {
+        KeyFields own = KeyFields.ofSubclass(value);
+        if (own == null) {
+            throw refusal(value, "has fields that its module does not open");
+        }
+        List<KeyPart> parts = parts(own.values(), true);
+        parts.add(part(elements, true));
+        List<String> names = Stream.concat(own.names().stream(), Stream.of("")).toList();
+        return new KeyPart(
+                value, Kind.OBJECT, parts, names, digest(Kind.OBJECT, own.type().getName() + names, parts));
     }
 
     private static List<?> argumentsOf(SimpleKey key) {
@@ -105,6 +144,9 @@ final class KeyParts {
                 || type.isHidden()
                 || !(isOwned || KeyFields.hasEquals(type) || KeyTexts.hasText(type))) {
             throw refusal(value, "has neither equals() nor toString()");
+        }
+        if (!isOwned && KeyTexts.hasText(type)) {
+            String _ = value.toString(); // before the fields are read, since it may fill one
         }
         KeyFields fields = KeyFields.of(value);
         if (fields == null) {
@@ -143,12 +185,24 @@ final class KeyParts {
         return KeyTokens.hash(exact.toString());
     }
 
+    private Refusal refusal(Object part, String reason) {
+        return refusalBecause("its part of " + part.getClass() + " " + reason, null);
+    }
+
     /** Shows no values, since a key may hold a secret. */
-    private IllegalArgumentException refusal(Object part, String reason) {
-        return new IllegalArgumentException(
-                "The value of a cache key of " + key.getClass()
-                        + " cannot be determined, because its part of " + part.getClass() + " " + reason
+    private Refusal refusalBecause(String reason, @Nullable Throwable cause) {
+        return new Refusal(
+                "The value of a cache key of " + key.getClass() + " cannot be determined, because " + reason
                         + ". A key may consist of values, collections, records and classes with equals(). Implement equals()"
-                        + " so that it compares only such fields, or choose a key in the annotation, such as key = \"#order.id\"");
+                        + " so that it compares only such fields, or choose a key in the annotation, such as key = \"#order.id\"",
+                cause);
+    }
+
+    private static final class Refusal extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        Refusal(String message, @Nullable Throwable cause) {
+            super(message, cause);
+        }
     }
 }

@@ -2,7 +2,10 @@ package dev.natsbroker.spring.cache;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Member;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.WildcardType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -43,6 +46,8 @@ final class SingleValues {
             case BigDecimal _, BigInteger _, UUID _, URI _, URL _, Path _, File _, Charset _, Locale _ ->
                 value.toString();
             case Class<?> _, Member _, OptionalInt _, OptionalLong _, OptionalDouble _ -> value.toString();
+            case Runtime.Version _, Locale.LanguageRange _, ParameterizedType _, WildcardType _, GenericArrayType _ ->
+                value.toString();
             case Date date -> Long.toString(date.getTime());
             case Calendar time ->
                 time.getTimeInMillis() + " " + time.getTimeZone().getID();

@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.AbstractList;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,6 +52,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.cache.Cache;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.util.LinkedMultiValueMap;
 
 @Tag("full")
 @SuppressWarnings("JavaUtilDate")
@@ -166,6 +169,66 @@ class KeyEqualityTest {
         }
     }
 
+    /** A map that its entries alone do not identify. */
+    @SuppressWarnings("serial")
+    static final class Search extends LinkedHashMap<Object, Object> {
+        final int page;
+
+        Search(int page, Object... keys) {
+            super(toOne(keys));
+            this.page = page;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Search search && page == search.page && super.equals(other);
+        }
+
+        @Override
+        public int hashCode() {
+            return page + super.hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return "page" + page + super.toString();
+        }
+    }
+
+    /** Fills a field when it is first shown. */
+    static class Lazy {
+        final String raw;
+
+        @Nullable
+        String trimmed;
+
+        Lazy(String raw) {
+            this.raw = raw;
+        }
+
+        @Override
+        public String toString() {
+            trimmed = trimmed == null ? raw.strip() : trimmed;
+            return trimmed;
+        }
+    }
+
+    static final class LazyEquals extends Lazy {
+        LazyEquals(String raw) {
+            super(raw);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof LazyEquals lazy && toString().equals(lazy.toString());
+        }
+
+        @Override
+        public int hashCode() {
+            return toString().hashCode();
+        }
+    }
+
     @BeforeEach
     void createCache() {
         PayloadConverters converters = new PayloadConverters();
@@ -207,6 +270,9 @@ class KeyEqualityTest {
                 named("a", () -> new StringBuilder("a")),
                 named("CN=3Da", () -> new X500Principal("CN=a")),
                 named("int", () -> int.class),
+                named("25", () -> Runtime.Version.parse("25")),
+                named("de", () -> new Locale.LanguageRange("de")),
+                named("page1=7Ba=3D1=7D", () -> new Search(1, "a")),
                 named("customer-1", () -> new Customer(1)),
                 named("a", () -> new Traced("a", new Object())),
                 named("a", () -> new Query("a", Clock.systemUTC())),
@@ -235,6 +301,10 @@ class KeyEqualityTest {
         assertThat(cache.get(key.get())).isNull();
     }
 
+    private static Object listOfTexts() {
+        return new ParameterizedTypeReference<List<String>>() {};
+    }
+
     static List<Arguments> equalKeys() {
         return List.of(
                 arguments(inOrder("a", "b"), inOrder("b", "a")),
@@ -245,6 +315,9 @@ class KeyEqualityTest {
                 arguments(new kotlin.Pair<>(1, inOrder("a", "b")), new kotlin.Pair<>(1, inOrder("b", "a"))),
                 arguments(new Trip(inOrder("a", "b"), 1), new Trip(inOrder("b", "a"), 1)),
                 arguments(new Customer(1), new Regular(1)),
+                arguments(new Search(1, "a", "b"), new Search(1, "b", "a")),
+                arguments(new LinkedMultiValueMap<>(Map.of("a", List.of(1))), Map.of("a", List.of(1))),
+                arguments(listOfTexts(), listOfTexts()),
                 arguments(List.of(1), new ArrayList<>(List.of(1))));
     }
 
@@ -270,6 +343,8 @@ class KeyEqualityTest {
                 arguments(DayOfWeek.MONDAY, "MONDAY"),
                 arguments(List.of(1), Set.of(1)),
                 arguments(right, wrong),
+                arguments(new Search(1, "a"), new Search(2, "a")),
+                arguments(new SimpleKey(1, new Search(1, right)), new SimpleKey(1, new Search(1, wrong))),
                 arguments(new Box(Map.of(1, List.of(right)), 1), new Box(Map.of(1, List.of(wrong)), 1)),
                 arguments(new SimpleKey(new Trip(1, 40), "EUR"), new SimpleKey(new Trip(2, 9), "EUR")),
                 arguments(new Query("a", "right"), new Query("a", "wrong")),
@@ -321,6 +396,17 @@ class KeyEqualityTest {
     }
 
     @Test
+    void shouldFindAKeyThatFillsAFieldWhenItIsUsed() {
+        for (Supplier<Lazy> key : List.<Supplier<Lazy>>of(() -> new Lazy("a "), () -> new LazyEquals("b "))) {
+            Lazy used = key.get();
+            assertThat(cache.get(used)).isNull();
+            cache.put(used, "value");
+
+            assertThat(cache.get(key.get(), String.class)).isEqualTo("value");
+        }
+    }
+
+    @Test
     void shouldEvictByText() {
         cache.put(7, "value");
 
@@ -338,12 +424,28 @@ class KeyEqualityTest {
         assertThat(cache.get("a", String.class)).isEqualTo("new");
     }
 
+    /** As the lazy collection of a detached entity. */
+    private static List<Object> unloaded() {
+        return new AbstractList<>() {
+            @Override
+            public Object get(int index) {
+                throw new IllegalStateException("no session");
+            }
+
+            @Override
+            public int size() {
+                return 1;
+            }
+        };
+    }
+
     static List<Arguments> keysWithoutAValue() {
         Runnable lambda = () -> {};
         return List.of(
                 arguments(new SimpleKey("a", new Object()), "java.lang.Object"),
                 arguments(new Box(List.of(new Page(null)), 1), Page.class.getName()),
                 arguments(new Query("a", lambda), "Lambda"),
+                arguments(new Query("a", unloaded()), "IllegalStateException"),
                 arguments(new Query("a", Thread.currentThread()), "Thread"));
     }
 
