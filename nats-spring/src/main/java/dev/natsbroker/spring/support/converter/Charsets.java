@@ -35,8 +35,10 @@ public final class Charsets {
         Matcher parameter = PARAMETER.matcher(contentType);
         while (parameter.find()) {
             if (parameter.group(1).equalsIgnoreCase("charset")) {
-                String name = (parameter.group(2) == null ? parameter.group(3) : parameter.group(2)).strip();
-                return name.equalsIgnoreCase("UTF-8") || name.equalsIgnoreCase("UTF8") ? null : name;
+                String name = (parameter.group(2) == null ? parameter.group(3) : parameter.group(2))
+                        .replace("'", "")
+                        .strip();
+                return name.isEmpty() || name.equalsIgnoreCase("UTF-8") || name.equalsIgnoreCase("UTF8") ? null : name;
             }
         }
         return null;

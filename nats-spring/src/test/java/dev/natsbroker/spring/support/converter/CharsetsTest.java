@@ -42,6 +42,9 @@ class CharsetsTest {
                 "text/plain; charset=\"UTF-8\"",
                 "text/plain; note=\"a; charset=none\"",
                 "text/plain; x-charset=none",
+                "text/plain; charset=",
+                "text/plain; charset=\"\"",
+                "text/plain; charset='utf-8'",
                 "no media type;;"
             })
     void shouldUseUtf8UnlessAnotherCharsetIsNamed(String contentType) {
