@@ -73,6 +73,7 @@ class ListenerThreadContextTest {
     void shouldInheritNothingFromWhoeverStartsAListener(String kind, boolean isVirtual) {
         SecurityContextHolder.setStrategyName(SecurityContextHolder.MODE_INHERITABLETHREADLOCAL);
         logIn("system");
+        TENANT.set("first");
 
         application
                 .withPropertyValues("spring.threads.virtual.enabled=" + isVirtual)

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.bucket;
 
+import dev.natsbroker.spring.client.FreshDispatchers;
 import dev.natsbroker.spring.client.ThreadContext;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
@@ -72,12 +73,12 @@ final class WatchSubscription {
     }
 
     private Dispatcher subscribeOnOwnThread() {
-        Dispatcher own = connection.createDispatcher(message -> {
+        Dispatcher own = FreshDispatchers.create(() -> connection.createDispatcher(message -> {
             started.await();
             ThreadContext.dropInherited();
             flow.arrived(message);
             onMessage(message);
-        });
+        }));
         own.setPendingLimits(0, 0);
         return own.subscribe(inbox);
     }

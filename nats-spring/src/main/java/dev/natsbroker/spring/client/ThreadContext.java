@@ -58,7 +58,7 @@ public final class ThreadContext {
         return found;
     }
 
-    /** Empties the context of a thread of jnats, which inherits that of whoever has subscribed. Only the first call on a thread costs anything. */
+    /** Empties the context of a thread of jnats, which may have been started for the application and be reused. Only the first call on a thread costs anything. */
     public static void dropInherited() {
         if (!IS_EMPTY.get()) {
             EMPTY.restore();

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener;
 
 import dev.natsbroker.spring.NatsClock;
+import dev.natsbroker.spring.client.FreshDispatchers;
 import dev.natsbroker.spring.core.SubscriptionPermission;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import io.nats.client.Connection;
@@ -42,7 +43,7 @@ final class CoreSubscription {
         this.permissions = options.subjects().stream()
                 .map(pattern -> SubscriptionPermission.of(connection, pattern.subject(), options.queue()))
                 .toList();
-        this.dispatcher = connection.createDispatcher();
+        this.dispatcher = FreshDispatchers.create(connection::createDispatcher);
         dispatcher.setPendingLimits(options.pendingMessagesMax(), options.pendingBytesMax());
     }
 
