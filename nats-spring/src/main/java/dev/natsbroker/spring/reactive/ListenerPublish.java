@@ -5,6 +5,7 @@ import dev.natsbroker.spring.core.CallPublishes;
 import dev.natsbroker.spring.support.ObservedFuture;
 import java.lang.reflect.Field;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +30,18 @@ final class ListenerPublish<T> extends MonoOperator<T, T> {
         }
         call.add();
         Outcome outcome = new Outcome(call, actual, new AtomicBoolean());
-        source.doOnSuccess(ack -> outcome.report(null))
+        CompletableFuture<? extends T> publish = source.doOnSuccess(ack -> outcome.report(null))
                 .doOnError(outcome::report)
                 .doOnCancel(outcome::cancelled)
+                .contextWrite(actual.currentContext())
+                .toFuture();
+        Mono.fromFuture(publish, true)
+                .doOnCancel(() -> {
+                    // Where nobody would learn that the message was not sent, it goes on, and its outcome counts.
+                    if (!dropsErrors(actual)) {
+                        publish.cancel(false);
+                    }
+                })
                 .subscribe(actual);
     }
 
@@ -45,10 +55,7 @@ final class ListenerPublish<T> extends MonoOperator<T, T> {
         /** The last answer settles the listener's message, which must not block a thread of Reactor. */
         void cancelled() {
             if (isReported.compareAndSet(false, true)) {
-                NatsException failure = dropsErrors(subscriber)
-                        ? new NatsException("A publish was cancelled before a stream had acknowledged it")
-                        : null;
-                ReactiveThreads.SUBSCRIBERS.execute(() -> answer(failure));
+                ReactiveThreads.SUBSCRIBERS.execute(() -> answer(null));
             }
         }
 
@@ -72,7 +79,7 @@ final class ListenerPublish<T> extends MonoOperator<T, T> {
         List<Scannable> chain = Stream.concat(Stream.of(first), first.actuals()).toList();
         return chain.getLast().stepName().equals("lambda")
                 && !hasErrorConsumer(chain.getLast())
-                && chain.stream().map(Scannable::stepName).noneMatch(step -> step.matches("onError.*|retry.*"));
+                && chain.stream().map(Scannable::stepName).noneMatch(step -> step.startsWith("onError"));
     }
 
     /** Reactor has no public way to ask. Without the field, the message fails, which loses nothing. */

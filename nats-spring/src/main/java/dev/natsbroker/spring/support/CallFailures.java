@@ -10,8 +10,8 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failed publishes of one call of a listener. Once the application has been shown one of them, all are its own: a loop of {@code join}
- * ends at the first. Thread-safe.
+ * The failed publishes of one call of a listener. Once one of them has been thrown at the application, all are its own: a loop of {@code join}
+ * ends at the first. A callback ends nothing, so it handles only the publishes of its stage. Thread-safe.
  *
  * @hidden
  */
@@ -29,24 +29,26 @@ public final class CallFailures {
         byCause.put(cause, future);
     }
 
-    /** The application is shown the failure of a stage, which may be that of any publish that the stage has combined. */
-    void shown(@Nullable Throwable failure) {
+    /** The application is shown the failure of a stage, which may hide those of the call's other publishes if {@code standsForAll}. */
+    void shown(@Nullable Throwable failure, boolean standsForAll) {
         boolean isWrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
         Throwable cause = failure != null && isWrapped ? failure.getCause() : failure;
         ObservedFuture<?> future = cause == null ? null : byCause.get(cause);
         if (future != null && !future.isLeftToListener()) {
-            isShown = true;
+            future.watch();
+            if (standsForAll) {
+                isShown = true;
+            }
         }
     }
 
     /** Ends the call, and returns the first failure that is the listener's to handle. */
     public @Nullable RuntimeException take() {
-        boolean isHandled =
-                isShown || inOrder.stream().anyMatch(failure -> failure.future().isWatched());
         RuntimeException first = null;
         for (Failure failure : inOrder) {
-            failure.future().failureTaken();
-            if (first == null && (!isHandled || failure.future().isLeftToListener())) {
+            ObservedFuture<?> future = failure.future();
+            future.failureTaken();
+            if (first == null && (future.isLeftToListener() || !(isShown || future.isWatched()))) {
                 first = failure.cause();
             }
         }

@@ -30,6 +30,9 @@ public class ObservedFuture<T> extends CompletableFuture<T> {
     private volatile boolean isWatched;
     private volatile boolean isLeftToListener;
 
+    /** Whether it depends on two futures, of whose failures it passes on only one. */
+    private volatile boolean isCombined;
+
     /** @param call null outside of a listener's call */
     public ObservedFuture(@Nullable CallFailures call) {
         this.call = call;
@@ -40,6 +43,7 @@ public class ObservedFuture<T> extends CompletableFuture<T> {
     protected ObservedFuture(ObservedFuture<?> before) {
         this.call = before.call;
         this.source = call == null ? null : before.publish();
+        this.isCombined = before.isCombined;
     }
 
     /** Says that the stages of a future are the starter's own, and do not tell the application of a failure. */
@@ -73,14 +77,14 @@ public class ObservedFuture<T> extends CompletableFuture<T> {
     private void noteHandler() {
         watch();
         if (call != null && source != null) {
-            super.whenComplete((value, failure) -> call.shown(failure));
+            super.whenComplete((value, failure) -> call.shown(failure, isCombined));
         }
     }
 
     private <E extends Throwable> E shown(E failure) {
         watch();
         if (call != null) {
-            call.shown(failure);
+            call.shown(failure, true);
         }
         return failure;
     }
@@ -157,6 +161,28 @@ public class ObservedFuture<T> extends CompletableFuture<T> {
             }
         });
         return this;
+    }
+
+    @Override
+    public <U, V> CompletableFuture<V> thenCombine(
+            CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> action) {
+        return combined(super.thenCombine(other, action));
+    }
+
+    @Override
+    public <U> CompletableFuture<Void> thenAcceptBoth(
+            CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> action) {
+        return combined(super.thenAcceptBoth(other, action));
+    }
+
+    @Override
+    public CompletableFuture<Void> runAfterBoth(CompletionStage<?> other, Runnable action) {
+        return combined(super.runAfterBoth(other, action));
+    }
+
+    private static <V> CompletableFuture<V> combined(CompletableFuture<V> stage) {
+        ((ObservedFuture<V>) stage).isCombined = true;
+        return stage;
     }
 
     @Override

@@ -93,9 +93,31 @@ class ShownFailureTest extends ListenerFixture {
                                 it -> it.good()
                                         .thenCombine(it.bad(), (one, other) -> 1)
                                         .exceptionally(e -> 0)),
+                        loses(
+                                "only one of two failures has a callback",
+                                it -> List.of(it.bad().thenApply(ack -> 1).exceptionally(e -> 0), it.bad())),
+                        loses(
+                                "only the reactive failure has a callback",
+                                it -> List.of(it.badMono().onErrorComplete().subscribe(), it.bad())),
+                        loses("retry in vain", it -> it.badMono().retry(1).subscribe()),
                         keeps(
-                                "one of two is handled",
-                                it -> List.of(it.bad(), it.bad().exceptionally(e -> null))),
+                                "two failures behind thenCombine",
+                                it -> it.bad()
+                                        .thenCombine(it.bad(), (one, other) -> 1)
+                                        .thenRun(() -> {})
+                                        .exceptionally(e -> null)),
+                        keeps(
+                                "cancelled by the first success",
+                                it -> Flux.range(0, 20)
+                                        .flatMap(i -> it.reactive.publish("out.a", "good"))
+                                        .next()
+                                        .subscribe()),
+                        keeps(
+                                "a fallback for a slow success",
+                                it -> it.reactive
+                                        .publish("out.a", "good")
+                                        .timeout(Duration.ofNanos(1), Mono.empty())
+                                        .subscribe()),
                         keeps(
                                 "subscribe with success",
                                 it -> it.reactive.publish("out.a", "good").subscribe()),
