@@ -259,7 +259,7 @@ public final class Login implements Authentication.Peer {
         return Objects.requireNonNull(authentication.identity()).verified().name();
     }
 
-    /** The name in the user's own JWT; empty without one. The users of an auth callout all show the same JWT, which is not theirs. */
+    /** The name in the user's own JWT; empty without one, as for the users of an auth callout. */
     public String jwtName() {
         UserIdentity user = Objects.requireNonNull(authentication.identity());
         SignedUser signed = user.signed();

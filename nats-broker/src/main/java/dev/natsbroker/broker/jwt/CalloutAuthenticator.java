@@ -156,6 +156,7 @@ public final class CalloutAuthenticator implements Authenticator {
         }
         TokenUsers.requireAllowed(user.nats(), credentials);
         PermissionOptions permissions = TokenPermissions.read(user.nats());
+        List<String> tags = TokenPermissions.texts(user.nats().path("tags"));
         long end = TokenLimits.end(
                 user.expires(),
                 UserTimes.endOfWindow(user.nats(), server.clock().now()));
@@ -166,8 +167,8 @@ public final class CalloutAuthenticator implements Authenticator {
                         TokenLimits.ofGranted(user.nats(), end, 0)
                                 .withRate(BrokerTags.ofUser(user).rate()),
                         new LoginProof.Callout(answer.text(), null, logins.digest()))
-                .signedAs(new SignedUser(null, account, "", account, List.of(), null))
-                .verifiedAs(user.name(), TokenPermissions.texts(user.nats().path("tags")))
+                .signedAs(new SignedUser(null, account, user.name(), account, tags, null))
+                .verifiedAs(user.name(), tags)
                 .requiringProxy(TokenUsers.needsProxy(user.nats()));
     }
 

@@ -9,11 +9,9 @@ import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.auth.UserIdentity;
-import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.message.UserGrant;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -205,13 +203,9 @@ public final class TokenAuthenticator implements Authenticator {
         }
     }
 
-    /** As in nats-server, a user granted by an auth callout keeps the proxy requirement of the presented JWT and, in events, its name and tags. */
+    /** As in nats-server, a user granted by an auth callout keeps the proxy requirement of the presented JWT. */
     private static UserIdentity succeeding(UserIdentity before, UserIdentity user) {
-        SignedUser shown = Objects.requireNonNull(before.signed());
-        SignedUser granted = Objects.requireNonNull(user.signed());
-        return user.requiringProxy(before.proxyRequired())
-                .signedAs(new SignedUser(
-                        null, granted.issuerKey(), shown.name(), granted.accountName(), shown.tags(), granted.grant()));
+        return user.requiringProxy(before.proxyRequired());
     }
 
     @Override

@@ -140,6 +140,23 @@ class OperatorCalloutTest {
         }
     }
 
+    @Test
+    void shouldShowTheTagsOfTheGrantedUserAlsoAfterAReload() {
+        try (RawClient client = connect(Tokens.user(ASKING, SENTINEL, "", BEARER + ",'tags':['sentinel']"));
+                JetStreamWire system = new JetStreamWire(server, jwt(Tokens.user(SYSTEM, SERVICE, "", BEARER)))) {
+            assumeFalse(TestServer.isReference(), "nats-server before 2.15.4 shows those of the presented JWT");
+            answer(ASKING, ALLOWED, UNLIMITED + ",'tags':['granted']");
+            client.expect("PONG\r\n");
+
+            server.reload(conf(REVOKED, ALLOWED));
+
+            JsonNode connz = system.ask(
+                            "$SYS.REQ.SERVER.PING.CONNZ", "{'auth':true,'acc':'" + ALLOWED.publicKey() + "'}")
+                    .json();
+            assertThat(connz.at("/data/connections/0/tags")).hasToString("[\"granted\"]");
+        }
+    }
+
     /** {@code signed} stands for a token that wants the nonce signed, which the client does not do. */
     @ParameterizedTest
     @ValueSource(strings = {"signed", "revoked", "expired", "source"})

@@ -61,7 +61,8 @@ class ConnzUsersTest {
     @Test
     void shouldShowOnlyTheUserAskedFor() {
         assertThat(users("?auth=1&user=a2")).containsExactly("a2");
-        assertThat(broker.json("/connz?user=a2").path("total").asInt()).isEqualTo(3);
+        assertThat(broker.json("/connz?user=a2").path("total").asInt()).isOne();
+        assertThat(broker.json("/connz?mqtt_client=none").path("total").asInt()).isZero();
     }
 
     @Test

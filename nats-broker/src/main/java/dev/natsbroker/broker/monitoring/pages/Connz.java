@@ -38,7 +38,7 @@ record Connz(BrokerView view) {
                 .with("server_id", exists ? view.serverId() : "")
                 .with("now", now)
                 .with("num_connections", page.size())
-                .with("total", open.size() + closed.size())
+                .with("total", rows.size())
                 .with("offset", options.offset())
                 .with("limit", options.limit())
                 .withNonEmpty("search", options.search()) // repeated, because other servers ignore it

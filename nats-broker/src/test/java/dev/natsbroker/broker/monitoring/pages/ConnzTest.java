@@ -261,7 +261,7 @@ class ConnzTest {
 
             JsonNode page = broker.json("/connz?user=nobody");
             assertThat(cids(page)).isEmpty();
-            assertThat(page.path("total").asInt()).isEqualTo(1);
+            assertThat(page.path("total").asInt()).isZero();
         }
     }
 
