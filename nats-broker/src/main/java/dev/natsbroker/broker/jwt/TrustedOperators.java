@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.config.OperatorOptions;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,16 @@ public record TrustedOperators(List<Token> tokens, List<String> bareKeys) {
                 ? "operator requires issuer to be a signing key"
                 : "the server does not trust the issuer " + key
                         + ": sign with a signing key of the operator in the server's configuration";
+    }
+
+    /** Why no operator is valid at this time, by the one that lasts longest; null if one is. */
+    public @Nullable String problemOfAll(long seconds) {
+        return !bareKeys.isEmpty() || tokens.stream().anyMatch(operator -> operator.isValidAt(seconds))
+                ? null
+                : tokens.stream()
+                        .max(Comparator.comparingLong(Token::expires))
+                        .map(operator -> invalidity(operator, seconds))
+                        .orElse(null);
     }
 
     private List<Token> ownersOf(String key) {

@@ -172,6 +172,16 @@ public interface BrokerView {
     }
 
     /**
+     * Why no trusted operator is valid; null if one is, and outside of operator mode.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default @Nullable String operatorProblem() {
+        return null;
+    }
+
+    /**
      * How the wanted configuration differs from the one in effect; null if it does not. Reads the configuration file.
      *
      * @hidden

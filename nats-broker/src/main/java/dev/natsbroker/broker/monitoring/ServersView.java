@@ -7,6 +7,7 @@ import dev.natsbroker.broker.cluster.leaf.ClosedLeafNode;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.cluster.route.PeerConfigurations;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
+import dev.natsbroker.broker.config.LeafRemoteOptions;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -76,6 +77,14 @@ public interface ServersView {
      */
     @API(status = API.Status.INTERNAL)
     List<LeafFigures> leafNodes(boolean withSubscriptions);
+
+    /**
+     * The enabled leaf node remotes that have no established connection.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    List<LeafRemoteOptions> unconnectedRemotes();
 
     /**
      * The connections to other clusters.

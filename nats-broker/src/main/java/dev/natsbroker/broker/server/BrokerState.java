@@ -235,6 +235,11 @@ final class BrokerState implements BrokerView, Service {
     }
 
     @Override
+    public @Nullable String operatorProblem() {
+        return auth.operatorProblem();
+    }
+
+    @Override
     public @Nullable UnappliedConfiguration unappliedConfiguration() {
         return running ? configuration.compare(this) : null;
     }

@@ -55,7 +55,8 @@ enum PageService {
     HEALTHZ(
             "/healthz",
             new Table()
-                    .flags("js-enabled-only", "js-server-only", "js-meta-only", "details")
+                    .flags("js-enabled", "js-enabled-only", "js-server-only", "js-meta-only", "details")
+                    .flags("leaf-remotes-connected", "operators-valid")
                     .text("account", "account")
                     .text("stream", "stream")
                     .text("consumer", "consumer")),

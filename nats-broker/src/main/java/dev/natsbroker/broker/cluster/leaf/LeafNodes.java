@@ -27,6 +27,7 @@ import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -501,5 +502,16 @@ public final class LeafNodes implements AutoCloseable {
                 .map(node -> node.figures(withSubscriptions))
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    /** The remotes that have no established connection. Any thread. */
+    public List<LeafRemoteOptions> unconnectedRemotes() {
+        Set<LeafRemote> unconnected = new LinkedHashSet<>(remotes.all());
+        for (LeafNode node : open) {
+            if (node instanceof SolicitedLeafNode solicited) {
+                unconnected.remove(solicited.remote());
+            }
+        }
+        return unconnected.stream().map(LeafRemote::options).toList();
     }
 }

@@ -17,13 +17,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the remotes in line with the options. Guarded by the life cycle lock of the broker. */
+/** Keeps the remotes in line with the options. Guarded by the life cycle lock of the broker, except for {@link #all}. */
 final class LeafRemotes {
     private final LeafNodes nodes;
     private final Accounts accounts;
-    private final List<LeafRemote> remotes = new ArrayList<>();
+    private final List<LeafRemote> remotes = new CopyOnWriteArrayList<>();
 
     /** @throws IllegalArgumentException if a remote cannot be used */
     LeafRemotes(BrokerOptions options, LeafNodes nodes) {
@@ -117,6 +118,11 @@ final class LeafRemotes {
             nodes.host().log().info("Leafnode " + setup + " added");
             add(setup).start();
         }
+    }
+
+    /** The present remotes. Any thread. */
+    List<LeafRemote> all() {
+        return List.copyOf(remotes);
     }
 
     /** Whether a remote belongs to one of these accounts. */

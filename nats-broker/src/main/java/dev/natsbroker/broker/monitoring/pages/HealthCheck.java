@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.monitoring.pages;
 
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.jetstream.cluster.FollowedStream;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
@@ -11,6 +13,7 @@ import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Query;
+import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblem;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.monitoring.jetstream.LaneInquiry;
@@ -24,6 +27,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +61,8 @@ public final class HealthCheck {
         boolean enabledOnly = query.flag("js-enabled") | query.flag("js-enabled-only");
         boolean serverOnly = query.flag("js-server-only");
         boolean metaOnly = query.flag("js-meta-only");
+        boolean needsRemotes = query.flag("leaf-remotes-connected");
+        boolean needsOperator = query.flag("operators-valid");
         boolean details = query.flag("details");
         if (isGiven(query, "stream") && !isGiven(query, "account")) {
             return incomplete("account", "stream", details);
@@ -72,6 +79,14 @@ public final class HealthCheck {
             return failed(NOT_READY, "CONNECTION", "failed to be ready for connections after 1ms: server", details);
         }
 
+        List<Healthz.Problem> asked = Stream.concat(
+                        needsRemotes ? ofRemotes() : Stream.empty(),
+                        Stream.ofNullable(needsOperator ? view.operatorProblem() : null))
+                .map(error -> Healthz.Problem.of("CONNECTION", error))
+                .toList();
+        if (!asked.isEmpty()) {
+            return unavailable(UNAVAILABLE, asked, details);
+        }
         if (jetStream == null) {
             return answer(ofMemory(), details);
         }
@@ -111,6 +126,21 @@ public final class HealthCheck {
         return !asset.consumer().isEmpty()
                 && stream.consumers().stream()
                         .noneMatch(consumer -> consumer.name().equals(asset.consumer()));
+    }
+
+    private Stream<String> ofRemotes() {
+        ServersView servers = view.servers();
+        return servers == null
+                ? Stream.empty()
+                : servers.unconnectedRemotes().stream()
+                        .map(HealthCheck::notConnected)
+                        .sorted();
+    }
+
+    private static String notConnected(LeafRemoteOptions remote) {
+        String account = Objects.requireNonNullElse(remote.account(), BrokerOptions.GLOBAL_ACCOUNT);
+        String urls = remote.urls().stream().map(url -> quote(url.toString())).collect(Collectors.joining(" "));
+        return "leafnode remote for account " + quote(account) + " (urls=[" + urls + "]) is not connected";
     }
 
     private List<JetStreamProblem> ofMemory() {

@@ -26,7 +26,7 @@ record Healthz(
         }
     }
 
-    /** The response for an unhealthy JetStream. */
+    /** The response for a check that has failed. */
     static Healthz unavailable(List<Problem> problems, boolean details) {
         return details
                 ? new Healthz(ERROR, null, problems)

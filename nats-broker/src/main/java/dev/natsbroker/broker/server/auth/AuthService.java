@@ -78,6 +78,13 @@ public final class AuthService implements Service {
         return all;
     }
 
+    /** Why no trusted operator is valid; null if one is, and outside of operator mode. */
+    public @Nullable String operatorProblem() {
+        return operatorMode()
+                .map(mode -> mode.operators().problemOfAll(clock.now().getEpochSecond()))
+                .orElse(null);
+    }
+
     /** Has the resolver look up an account that this server does not know. */
     public void lookUp(String account) {
         Optional.ofNullable(logins.resolver()).ifPresent(resolver -> resolver.find(account));

@@ -24,6 +24,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
+import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
@@ -509,6 +510,11 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     @Override
     public List<LeafFigures> leafNodes(boolean withSubscriptions) {
         return leafNodes.figures(withSubscriptions);
+    }
+
+    @Override
+    public List<LeafRemoteOptions> unconnectedRemotes() {
+        return leafNodes.unconnectedRemotes();
     }
 
     @Override
