@@ -480,6 +480,10 @@ final class OptionsCheck {
 
     /** Options that are accepted, but have no effect beyond appearing in monitoring. */
     private void warnOfIgnored(List<String> warnings) {
+        List<String> flags = options.identity().unsupportedFeatureFlags();
+        if (!flags.isEmpty()) {
+            warnings.add("Feature flags without effect: " + String.join(", ", flags));
+        }
         if (options.limits().disableMatchCache()) {
             warnings.add("\"disable_sublist_cache\" has no effect: each connection keeps its recent matches");
         }

@@ -6,7 +6,6 @@ import dev.natsbroker.broker.config.option.ConfigEntry;
 import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.config.option.OptionBlock;
 import dev.natsbroker.broker.config.option.OptionType;
-import dev.natsbroker.broker.config.option.OptionValues;
 import dev.natsbroker.broker.config.option.PropertyForm;
 import dev.natsbroker.broker.config.value.ConfigScalars;
 import java.util.LinkedHashMap;
@@ -15,8 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The options of the server's identity and of the client listener. */
@@ -46,7 +43,7 @@ public final class ServerKeys {
                     OptionType.of(Map.class, PropertyForm.PLAIN, ServerKeys::featureFlags),
                     Map.<String, Boolean>of(),
                     "feature_flags")
-            .fixed("FeatureFlags", ServerKeys::shownFlags)
+            .reloads("feature_flags")
             .doc("map of feature flags");
     public static final Option<String> HOST = TOP.option(ListenerKeys.HOST, ListenOptions.DEFAULT_HOST, "host", "net")
             .fixed("Host")
@@ -113,12 +110,5 @@ public final class ServerKeys {
             flags.put(key, entry.at(flag).expect(flag.booleanOrNull(), problem));
         });
         return flags;
-    }
-
-    private static String shownFlags(OptionValues values) {
-        Map<String, Boolean> sorted = new TreeMap<>(values.get(FEATURE_FLAGS));
-        return sorted.entrySet().stream()
-                .map(flag -> flag.getKey() + ":" + flag.getValue())
-                .collect(Collectors.joining(" ", "map[", "]"));
     }
 }

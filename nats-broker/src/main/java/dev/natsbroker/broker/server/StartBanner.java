@@ -7,7 +7,6 @@ import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.findings.UnclusteredJetStream;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.ClientAddresses;
-import java.util.List;
 
 /** Logs the startup lines that operators and test harnesses rely on. */
 final class StartBanner {
@@ -27,10 +26,6 @@ final class StartBanner {
         log.info("  Name:     " + broker.serverName());
         log.info("  ID:       " + broker.serverId());
         log.info("  Network:  " + transport);
-        List<String> unsupported = options.identity().unsupportedFeatureFlags();
-        if (!unsupported.isEmpty()) {
-            log.warn("Feature flags without effect: " + String.join(", ", unsupported));
-        }
         options.warnings().forEach(log::warn);
         LocaleCheck.warnOfGarbledSettings(log);
         UnclusteredJetStream alone = UnclusteredJetStream.of(options);

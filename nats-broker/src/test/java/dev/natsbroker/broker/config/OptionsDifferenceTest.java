@@ -55,7 +55,6 @@ class OptionsDifferenceTest {
                 "max_closed_clients: 5|MaxClosedClients: old=10000, new=5",
                 "lame_duck_duration: '40s'|LameDuckDuration: old=2m0s, new=40s",
                 "lame_duck_grace_period: '1s'|LameDuckGracePeriod: old=10s, new=1s",
-                "feature_flags { b: true, a: false }|FeatureFlags: old=map[], new=map[a:false b:true]",
             })
     void shouldReject(String wanted, String expected) {
         OptionsDifference difference = between("debug: false", wanted);

@@ -60,7 +60,7 @@ public final class Consumer implements StreamListener {
      *
      * @param state empty for a new consumer, otherwise the recovered state
      * @param consumerStore where state changes are logged
-     * @param ackScope the domain (or {@code _}) and the account hash, joined by a dot, for v2 ack subjects; null for v1
+     * @param ackScope decides the form of ack and flow control subjects
      * @param lifecycle is notified of inactivity
      */
     @SuppressWarnings("this-escape") // the parts only keep the references
@@ -71,7 +71,7 @@ public final class Consumer implements StreamListener {
             Instant created,
             ConsumerState state,
             ConsumerStore consumerStore,
-            @Nullable String ackScope,
+            AckScope ackScope,
             ConsumerLifecycle lifecycle) {
         this.context = new ConsumerContext(stream, name, config, state, consumerStore);
         this.state = state;
@@ -85,7 +85,8 @@ public final class Consumer implements StreamListener {
         StatusMessages statuses = new StatusMessages(context);
         this.group = new PriorityGroup(context, advisories, schedule);
         this.requests = new PullRequests(context, statuses, group, pendingCount);
-        FlowControl flowControl = new FlowControl(context, statuses, ackScope);
+        this.interests = new ConsumerSubscriptions(context, ackScope);
+        FlowControl flowControl = new FlowControl(context, statuses, interests);
         this.push = new PushDelivery(context, statuses, flowControl, this::pausedSourceLag, schedule);
         this.redelivery = new Redelivery(context, extensions, advisories, schedule);
         this.answers = new DoubleAcks(context);
@@ -116,7 +117,6 @@ public final class Consumer implements StreamListener {
                 ackScope);
         this.inactivity = new Inactivity(context, requests, push, () -> lifecycle.inactive(this));
         this.pause = new Pause(context, this::pauseEnded);
-        this.interests = new ConsumerSubscriptions(context, ackScope);
         this.progress = new ProgressReader(context, requests, push, pendingCount, pause, redelivery, extensions);
     }
 

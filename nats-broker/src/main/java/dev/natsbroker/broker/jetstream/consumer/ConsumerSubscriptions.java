@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
 /** The internal subscriptions of a consumer. Owned by the lane. */
 final class ConsumerSubscriptions {
     private final ConsumerContext context;
-    private final @Nullable String v2Scope;
+    private final AckScope ackScope;
     private final List<Subscription> subscriptions = new ArrayList<>();
 
-    /** @param v2Scope the domain and the account hash for v2 subjects; null for v1 */
-    ConsumerSubscriptions(ConsumerContext context, @Nullable String v2Scope) {
+    /** The receiver of flow control replies, until it is subscribed to their v2 subjects too. */
+    private @Nullable LaneReceiver withoutV2;
+
+    ConsumerSubscriptions(ConsumerContext context, AckScope ackScope) {
         this.context = context;
-        this.v2Scope = v2Scope;
+        this.ackScope = ackScope;
     }
 
     void subscribe(LaneReceiver next, LaneReceiver acks, LaneReceiver flowControl) {
@@ -29,10 +31,23 @@ final class ConsumerSubscriptions {
         }
         if (context.config().flowControl()) {
             add("$JS.FC." + name + ".*", flowControl);
-            if (v2Scope != null) {
-                add("$JS.FC." + v2Scope + '.' + name + ".*", flowControl);
-            }
+            withoutV2 = flowControl;
+            listenForFlowControl();
         }
+    }
+
+    /**
+     * Returns the prefix of the next flow control reply. The v2 subjects cost another subscription, so it is made only once they are in use. A
+     * reply that overtakes it on another server is repeated after the next heartbeat.
+     */
+    String listenForFlowControl() {
+        String scope = ackScope.current();
+        String prefix = "$JS.FC." + (scope == null ? "" : scope + '.') + context.streamName + '.' + context.name + '.';
+        if (scope != null && withoutV2 != null) {
+            add(prefix + '*', withoutV2);
+            withoutV2 = null;
+        }
+        return prefix;
     }
 
     private void add(String subject, LaneReceiver receiver) {
@@ -42,5 +57,6 @@ final class ConsumerSubscriptions {
     void unsubscribe() {
         subscriptions.forEach(context.host::unsubscribe);
         subscriptions.clear();
+        withoutV2 = null;
     }
 }

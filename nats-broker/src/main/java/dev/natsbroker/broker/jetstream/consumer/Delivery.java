@@ -79,7 +79,7 @@ final class Delivery {
             AckCheck check,
             DeniedMessages denied,
             Runnable onPaced,
-            @Nullable String ackScope) {
+            AckScope ackScope) {
         this.context = context;
         this.extensions = extensions;
         this.state = context.state;

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.PackWriter;
 import dev.natsbroker.broker.message.Publisher;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,9 @@ final class DeliveryWriter {
     private static final String PARTITION_OF = "partition.of";
 
     private final ConsumerContext context;
-    private final byte[] ackPrefix;
+    private final AckScope ackScope;
+    private @Nullable String v2Scope;
+    private byte[] ackPrefix;
     private final DeliveryNumbers numbers = new DeliveryNumbers();
     private final AsciiBuffer added = new AsciiBuffer();
     /** Guards the names in {@link #added}. */
@@ -54,13 +57,18 @@ final class DeliveryWriter {
     /** The request whose receiver has accepted no pack in this round. */
     private @Nullable PullRequest refused;
 
-    DeliveryWriter(ConsumerContext context, @Nullable String v2Scope) {
+    DeliveryWriter(ConsumerContext context, AckScope ackScope) {
         this.context = context;
+        this.ackScope = ackScope;
+        this.v2Scope = ackScope.current();
         this.ackPrefix = AckReply.prefix(context.streamName, context.name, v2Scope);
     }
 
     /** Prepares the delivery of {@code message}; returns its size as clients count it for {@code max_bytes}. */
     long prepare(StoredMessage message, long deliveries, long pending) {
+        if (pack == null) { // the messages of a pack share one prefix
+            followAckScope();
+        }
         numbers.set(
                 deliveries, message.sequence(), context.state.deliveredConsumer() + 1, message.timeNanos(), pending);
         added.clear();
@@ -70,6 +78,14 @@ final class DeliveryWriter {
         }
         markIfRedriven(message.sequence());
         return message.subjectLength() + sizeAfterSubject(message);
+    }
+
+    private void followAckScope() {
+        String current = ackScope.current();
+        if (!Objects.equals(current, v2Scope)) {
+            v2Scope = current;
+            ackPrefix = AckReply.prefix(context.streamName, context.name, current);
+        }
     }
 
     /**

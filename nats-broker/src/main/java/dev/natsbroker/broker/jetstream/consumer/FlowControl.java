@@ -5,7 +5,6 @@ import dev.natsbroker.broker.message.Digits;
 import dev.natsbroker.broker.message.HeaderLines;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.subject.Subjects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Flow control of a push consumer: counts the bytes delivered since the client's last flow control reply, sends a request when the window is
@@ -21,17 +20,16 @@ final class FlowControl {
 
     private final ConsumerContext context;
     private final StatusMessages statuses;
-    private final @Nullable String v2Scope;
+    private final ConsumerSubscriptions subscriptions;
     private long window = WINDOW_FIRST;
     private long outstanding;
     private long asked;
     private byte[] awaited = NONE;
 
-    /** @param v2Scope the domain and the account hash for v2 subjects; null for v1 */
-    FlowControl(ConsumerContext context, StatusMessages statuses, @Nullable String v2Scope) {
+    FlowControl(ConsumerContext context, StatusMessages statuses, ConsumerSubscriptions subscriptions) {
         this.context = context;
         this.statuses = statuses;
-        this.v2Scope = v2Scope;
+        this.subscriptions = subscriptions;
     }
 
     /** Forgets the deliveries so far, whose receiver may be gone and never reply. */
@@ -97,9 +95,8 @@ final class FlowControl {
 
     private void ask(byte[] target) {
         asked = outstanding;
-        String scope = v2Scope == null ? "" : v2Scope + '.';
         String token = context.nuid.next().substring(0, TOKEN_LENGTH);
-        awaited = AsciiBuffer.of("$JS.FC." + scope + context.streamName + '.' + context.name + '.' + token);
+        awaited = AsciiBuffer.of(subscriptions.listenForFlowControl() + token);
         statuses.request(target, awaited, "100 FlowControl Request");
     }
 

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jetstream.consumer.AckScope;
 import dev.natsbroker.broker.jetstream.engine.disk.KeptJournal;
 import dev.natsbroker.broker.jetstream.engine.disk.MessageHeap;
 import dev.natsbroker.broker.jetstream.engine.disk.RestoredStore;
@@ -57,6 +58,7 @@ public final class JetStream {
 
     private final JetStreamSetup setup;
     private volatile JetStreamOptions options;
+    private volatile boolean acksOfSecondForm;
     private volatile StoreSizes sizes;
     private final StorageUsage usage;
     private final StorageWatch storageWatch;
@@ -88,6 +90,7 @@ public final class JetStream {
         this.heap = heap;
         this.setup = setup;
         this.options = setup.options();
+        this.acksOfSecondForm = setup.acksOfSecondForm();
         this.root = root;
         this.sizes = sizes;
         this.usage = new StorageUsage(sizes.memoryBytes(), sizes.fileBytes());
@@ -329,8 +332,8 @@ public final class JetStream {
 
     private RegistryContext contextOf(Account core) {
         String domain = setup.server().domain();
-        String scope =
-                setup.acksOfSecondForm() ? (domain == null ? "_" : domain) + '.' + ShortHash.of(core.name()) : null;
+        AckScope scope =
+                new AckScope((domain == null ? "_" : domain) + '.' + ShortHash.of(core.name()), () -> acksOfSecondForm);
         return new RegistryContext(
                 setup.control(),
                 setup.clock(),
@@ -389,6 +392,11 @@ public final class JetStream {
     /** The storage limits. */
     public StoreSizes sizes() {
         return sizes;
+    }
+
+    /** Sets whether the acknowledgement subjects of further deliveries name domain and account. */
+    public void useAcksOfSecondForm(boolean isUsed) {
+        acksOfSecondForm = isUsed;
     }
 
     /** Applies the reloaded options that can change at runtime; values detected at startup stay. */

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
+import dev.natsbroker.broker.jetstream.consumer.AckScope;
 import dev.natsbroker.broker.jetstream.consumer.Consumer;
 import dev.natsbroker.broker.jetstream.engine.legacy.UncheckedKeys;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
@@ -21,10 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Creates the consumers of this server's streams. Called on the stream's lane.
  *
  * @param stores creates their stores
- * @param ackScope the prefix of acknowledgement subjects of the second form, see {@link Consumer}; null for the first form
+ * @param ackScope decides the form of acknowledgement subjects
  */
-public record StreamConsumerFactory(
-        StreamStores stores, @Nullable String ackScope) {
+public record StreamConsumerFactory(StreamStores stores, AckScope ackScope) {
     /**
      * Creates a consumer with its store, logs its creation and starts it.
      *

@@ -279,6 +279,7 @@ public final class JetStreamService implements JetStreamView, Service {
 
     /** Serves the accounts according to the options; waits until their stored streams accept messages, or have stopped. */
     private void apply(BrokerOptions options) {
+        engine.useAcksOfSecondForm(options.identity().jetStreamAckV2());
         engine.reconfigure(defaultStore.in(options.jetStream()));
         disableAccountsWithoutJetStream(options, engine.accounts());
         control.execute(api::stopServingRemoved);

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.jetstream.cluster.PublishRights;
+import dev.natsbroker.broker.jetstream.consumer.AckScope;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.RegistryContext;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumerFactory;
@@ -74,7 +75,7 @@ final class ApiFixture implements AutoCloseable {
                 () -> options,
                 new StorageUsage(options.maxMemoryBytes(), options.maxFileBytes()),
                 stores,
-                new StreamConsumerFactory(stores, null),
+                new StreamConsumerFactory(stores, new AckScope("", () -> false)),
                 false);
         ApiContext context = new ApiContext(
                 control.lane,

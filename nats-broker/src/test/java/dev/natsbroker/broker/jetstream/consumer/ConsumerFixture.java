@@ -150,7 +150,8 @@ final class ConsumerFixture implements AutoCloseable {
     }
 
     private Consumer make(String name, ConsumerConfig config, ConsumerState state, Instant created, Journal journal) {
-        Consumer made = new Consumer(stream, name, config, created, state, journal, null, inactive::add);
+        Consumer made = new Consumer(
+                stream, name, config, created, state, journal, new AckScope("", () -> false), inactive::add);
         journals.put(made, journal);
         consumer = made;
         return made;

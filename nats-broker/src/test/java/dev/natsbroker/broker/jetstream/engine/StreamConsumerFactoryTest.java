@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.config.JetStreamBatchOptions;
+import dev.natsbroker.broker.jetstream.consumer.AckScope;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.StorageType;
@@ -72,7 +73,7 @@ class StreamConsumerFactoryTest {
                     lane.clock().now(),
                     recordingStore(),
                     new BatchQuota(JetStreamBatchOptions.defaults()));
-            new StreamConsumerFactory(stores(), null)
+            new StreamConsumerFactory(stores(), new AckScope("", () -> false))
                     .create(stream, consumer, "C", lane.clock().now(), () -> {});
         });
 
