@@ -2,6 +2,7 @@ package dev.natsbroker.broker.auth;
 
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.text.PostQuantumKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -116,6 +117,9 @@ public record Credentials(
 
     /** The result for wrong or missing credentials. */
     AuthResult rejected() {
+        if (nkey != null && PostQuantumKeys.isKey(nkey)) {
+            return new AuthResult.Rejected(ERROR + " - " + PostQuantumKeys.REFUSAL);
+        }
         String label = label();
         return new AuthResult.Rejected(label == null ? ERROR : ERROR + " - " + label);
     }

@@ -132,6 +132,7 @@ public final class AuthorizationKeys {
             } else if (NkeyText.isSigningKey(key.string())) {
                 keys.add(key.string());
             } else {
+                NkeyText.refusePostQuantum(key.string(), key);
                 throw key.error("invalid proxy key " + GoFormat.quote(key.string()));
             }
         });

@@ -91,6 +91,14 @@ public final class OperatorKeys {
             .doc(
                     "user JWT for clients that connect without one; it must be a bearer token, by its own claim or by the scope of its signing key");
 
+    public static final Option<List<String>> ALLOWED_ALGORITHMS = TOP.option(
+                    OptionType.parsed(List.class, SigningAlgorithms::read), List.<String>of(), "allowed_algorithms")
+            .range(SigningAlgorithms::problemOf)
+            .reloads()
+            .doc(
+                    "[signature algorithms](#signature-algorithms) of JWTs: `ed25519-nkey`, or `ed25519`, which also allows JWTs of version 1",
+                    "all");
+
     private OperatorKeys() {}
 
     static OperatorOptions get(OptionValues values) {
@@ -213,6 +221,7 @@ public final class OperatorKeys {
     private static Map<String, String> preload(ConfigEntry entry) {
         Map<String, String> accounts = new LinkedHashMap<>(entry.values().get(PRELOAD));
         entry.map("preload should be a map of account_public_key:account_jwt").forEach((account, token) -> {
+            NkeyText.refusePostQuantum(account, token);
             if (!NkeyText.isPublic(account, NkeyText.ACCOUNT)) {
                 throw token.error(
                         "invalid account JWT: " + GoFormat.quote(account) + " is not the public key of an account");

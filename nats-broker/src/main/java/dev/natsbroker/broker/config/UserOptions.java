@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.text.PostQuantumKeys;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -31,6 +32,9 @@ public record UserOptions(
         if ((user == null) == (nkey == null)) {
             throw new IllegalArgumentException(
                     "a user needs either a name or an nkey, got user " + user + ", nkey " + nkey);
+        }
+        if (nkey != null && PostQuantumKeys.isKey(nkey)) {
+            throw new IllegalArgumentException(PostQuantumKeys.REFUSAL);
         }
         EnumSet<ConnectionType> types = EnumSet.noneOf(ConnectionType.class);
         types.addAll(connectionTypes);

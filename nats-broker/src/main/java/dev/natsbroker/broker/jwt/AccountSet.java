@@ -38,6 +38,7 @@ final class AccountSet {
     private final LoadedAccounts before;
     private final @Nullable String systemAccount;
     private final VerifiedTokens tokens;
+    private final AllowedAlgorithms algorithms;
     private final long seconds;
     private final ServerLog log;
     private final Set<String> changed = new TreeSet<>();
@@ -52,10 +53,16 @@ final class AccountSet {
 
     /** @param seconds the time now, since 1970 */
     AccountSet(
-            LoadedAccounts before, @Nullable String systemAccount, VerifiedTokens tokens, long seconds, ServerLog log) {
+            LoadedAccounts before,
+            @Nullable String systemAccount,
+            VerifiedTokens tokens,
+            AllowedAlgorithms algorithms,
+            long seconds,
+            ServerLog log) {
         this.before = before;
         this.systemAccount = systemAccount;
         this.tokens = tokens;
+        this.algorithms = algorithms;
         this.seconds = seconds;
         this.log = log;
         this.trusted = before.trusted();
@@ -136,7 +143,7 @@ final class AccountSet {
             AccountOptions read = account.key().equals(systemAccount)
                     ? SystemExports.addTo(claimed).withJetStream(null) // the system account never has JetStream
                     : withJetStreamUntilExpiry(claimed, token);
-            Map<String, Token> activations = Activations.in(token, tokens);
+            Map<String, Token> activations = Activations.in(token, tokens, algorithms);
             long changesAt = read.jetStream() == null ? 0 : token.expires();
             for (Token activation : activations.values()) {
                 changesAt = TokenLimits.end(changesAt, nextChangeOf(activation));

@@ -24,11 +24,11 @@ record Activations(TrustedAccount exporter, JsonNode export) {
     }
 
     /**
-     * The activations in the imports of an account, by their texts.
+     * The activations in the imports of an account, by their texts; without those whose algorithm is not allowed.
      *
      * @throws InvalidTokenException if one cannot be read
      */
-    static Map<String, Token> in(Token account, VerifiedTokens tokens) {
+    static Map<String, Token> in(Token account, VerifiedTokens tokens, AllowedAlgorithms algorithms) {
         Map<String, Token> activations = new HashMap<>();
         for (JsonNode imported : account.nats().path("imports")) {
             String text = imported.path("token").asString("");
@@ -36,6 +36,7 @@ record Activations(TrustedAccount exporter, JsonNode export) {
                 activations.put(text, tokens.read(text, Token.Kind.ACTIVATION));
             }
         }
+        activations.values().removeIf(activation -> !algorithms.allows(activation));
         return Map.copyOf(activations);
     }
 

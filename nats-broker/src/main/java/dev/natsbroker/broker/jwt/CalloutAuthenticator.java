@@ -86,6 +86,10 @@ public final class CalloutAuthenticator implements Authenticator {
     public CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known) {
         ClaimedUser claim = configured.claim(credentials);
         if (known.proof() instanceof LoginProof.Callout proof && isKnown(known.accountName())) {
+            if (!AllowedAlgorithms.of(options).allowsUser(proof.jwt())) {
+                return CompletableFuture.completedFuture(
+                        new AuthResult.Rejected("authentication error - auth callout: " + AllowedAlgorithms.REFUSAL));
+            }
             if (proof.logins().equals(logins.digest())) {
                 return CompletableFuture.completedFuture(new AuthResult.Accepted(known));
             }

@@ -62,11 +62,13 @@ final class Callouts {
     private final CalloutServer server;
     private final BrokerOptions options;
     private final TokenSigner signer;
+    private final AllowedAlgorithms algorithms;
 
     Callouts(CalloutServer server, BrokerOptions options) {
         this.server = server;
         this.options = options;
         this.signer = new TokenSigner(server.key());
+        this.algorithms = AllowedAlgorithms.of(options);
     }
 
     /**
@@ -173,7 +175,7 @@ final class Callouts {
             }
             text = new String(opened, StandardCharsets.UTF_8);
         }
-        Token envelope = Token.read(text, Token.Kind.AUTHORIZATION_RESPONSE);
+        Token envelope = algorithms.require(Token.read(text, Token.Kind.AUTHORIZATION_RESPONSE));
         requireAbout(user, envelope);
         if (!envelope.audience().equals(server.key().publicKey())) {
             throw new InvalidTokenException("the response is for another server");
@@ -183,7 +185,7 @@ final class Callouts {
             throw new ServiceError(error);
         }
         String granted = envelope.nats().path("jwt").asString("");
-        Token grantedUser = Token.read(granted, Token.Kind.USER);
+        Token grantedUser = algorithms.require(Token.read(granted, Token.Kind.USER));
         requireAbout(user, grantedUser);
         return new Answer(envelope, grantedUser, granted, isSealed);
     }

@@ -133,6 +133,6 @@ final class ClaimShapes {
     }
 
     private static Fields version2(Fields nats) {
-        return REGISTERED.with(nats.with(MOVED), "nats");
+        return REGISTERED.with(nats.with(MOVED).with(STRING, "public_key"), "nats");
     }
 }

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jwt;
 
+import dev.natsbroker.broker.config.SigningAlgorithms;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.text.PostQuantumKeys;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -16,10 +18,11 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param json the claims
  * @param signsHeader whether the signature covers the header too, as it does since version 2
+ * @param isOfVersion1 whether the header or the claims say so; the header alone proves nothing, because version 1 does not sign it
  */
-record Claims(JsonNode json, boolean signsHeader) {
-    private static final String ALGORITHM_V1 = "ed25519";
-    private static final String ALGORITHM = "ed25519-nkey";
+record Claims(JsonNode json, boolean signsHeader, boolean isOfVersion1) {
+    private static final String ALGORITHM_V1 = SigningAlgorithms.ED25519;
+    private static final String ALGORITHM = SigningAlgorithms.ED25519_NKEY;
     private static final int VERSION = 2;
     private static final int NO_LIMIT = -1;
 
@@ -40,6 +43,11 @@ record Claims(JsonNode json, boolean signsHeader) {
         }
         ObjectNode claims = parse(payload, ClaimShapes.of(kind, version == 1));
         ObjectNode nats = claims.withObjectProperty("nats");
+        // Such a public_key replaces the subject's own key, which must then no longer be trusted.
+        if (PostQuantumKeys.isKey(claims.path("sub").asString(""))
+                || PostQuantumKeys.isKey(nats.path("public_key").asString(""))) {
+            throw new InvalidTokenException(PostQuantumKeys.REFUSAL);
+        }
         if (version == 1) {
             migrate(claims, nats, kind);
         }
@@ -48,12 +56,16 @@ record Claims(JsonNode json, boolean signsHeader) {
         }
         nats.put("type", type);
         // Only a generic JWT need not name its version.
-        return new Claims(claims, kind == Token.Kind.GENERIC ? !algorithm.equals(ALGORITHM_V1) : version == VERSION);
+        boolean signsHeader = kind == Token.Kind.GENERIC ? !algorithm.equals(ALGORITHM_V1) : version == VERSION;
+        return new Claims(claims, signsHeader, !signsHeader || algorithm.equals(ALGORITHM_V1));
     }
 
     private static String algorithmOf(String header) {
         JsonNode json = parse(header, ClaimShapes.HEADER);
         String algorithm = json.path("alg").asString("").toLowerCase(Locale.ROOT);
+        if (algorithm.startsWith("ml-dsa-")) {
+            throw new InvalidTokenException(PostQuantumKeys.REFUSAL);
+        }
         if (!algorithm.equals(ALGORITHM) && !algorithm.equals(ALGORITHM_V1)) {
             throw new InvalidTokenException("the algorithm is not " + ALGORITHM + " or " + ALGORITHM_V1);
         }

@@ -25,8 +25,13 @@ public record ClaimsCheck(TrustedOperators operators, BrokerOptions options, lon
      */
     public void requireUpdate(@Nullable String account, String text, UnaryOperator<String> inForce) {
         Token token = Token.readAccount(account, text, key -> text.strip().equals(inForce.apply(key)));
+        requireAllowedAlgorithm(token);
         requireValidClaims(token);
         requireValidOperator(token, "account JWT issuer is not trusted");
+    }
+
+    private void requireAllowedAlgorithm(Token token) {
+        require(AllowedAlgorithms.of(options).allows(token), AllowedAlgorithms.REFUSAL);
     }
 
     private void requireValidOperator(Token token, String refusal) {
@@ -87,6 +92,7 @@ public record ClaimsCheck(TrustedOperators operators, BrokerOptions options, lon
         } catch (InvalidTokenException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+        requireAllowedAlgorithm(request);
         require(request.subject().equals(request.issuer()), "not self signed");
         require(operators.trusts(request.issuer()), "not trusted");
         require(request.notBefore() <= seconds, "delete claim is not yet valid");

@@ -46,13 +46,17 @@ public record OperatorMode(TrustedOperators operators, LoadedAccounts loaded, Br
         OperatorOptions given = options.authorization().operator();
         TrustedOperators operators = TrustedOperators.of(given, tokens);
         OperatorConflicts.requireNone(options, operators.tokens());
+        AllowedAlgorithms algorithms = AllowedAlgorithms.of(options);
+        if (!operators.tokens().stream().allMatch(algorithms::allows)) {
+            throw new IllegalArgumentException("the JWT of the operator cannot be used: " + AllowedAlgorithms.REFUSAL);
+        }
         String systemAccount = systemAccountOf(options, operators);
         if (finder != null) {
             finder.open(systemAccount);
         }
         Map<String, String> texts =
                 all(given, new JwtOrder(operators), disk, finder == null ? Map.of() : finder.found());
-        AccountSet set = new AccountSet(LoadedAccounts.NONE, systemAccount, tokens, seconds, log);
+        AccountSet set = new AccountSet(LoadedAccounts.NONE, systemAccount, tokens, algorithms, seconds, log);
         OperatorMode empty = new OperatorMode(
                 operators,
                 LoadedAccounts.NONE,
@@ -77,7 +81,7 @@ public record OperatorMode(TrustedOperators operators, LoadedAccounts loaded, Br
             @Nullable AccountResolver finder) {
         String system = options.systemAccount();
         VerifiedTokens fresh = new VerifiedTokens();
-        AccountSet set = new AccountSet(loaded, system, fresh, seconds, log);
+        AccountSet set = new AccountSet(loaded, system, fresh, AllowedAlgorithms.of(options), seconds, log);
         loaded.dueAt(seconds).forEach(account -> set.put(account.trusted()));
         boolean hasSystemToken = system != null && accounts().containsKey(system);
         for (String key : keys) {
@@ -104,7 +108,7 @@ public record OperatorMode(TrustedOperators operators, LoadedAccounts loaded, Br
     }
 
     private void put(AccountSet set, String key, String text, VerifiedTokens tokens, ServerLog log) {
-        Token token = account(key, text, operators, tokens, log);
+        Token token = account(key, text, tokens, log);
         if (token == null) {
             set.remove(key);
         } else {
@@ -218,11 +222,10 @@ public record OperatorMode(TrustedOperators operators, LoadedAccounts loaded, Br
         return NKey.isPublicKey(NKey.Type.ACCOUNT, systemAccount) && (given.resolver() != null || given.asksServers());
     }
 
-    private static @Nullable Token account(
-            String key, String text, TrustedOperators operators, VerifiedTokens tokens, ServerLog log) {
+    private @Nullable Token account(String key, String text, VerifiedTokens tokens, ServerLog log) {
         String problem;
         try {
-            Token token = tokens.read(text, Token.Kind.ACCOUNT);
+            Token token = AllowedAlgorithms.of(options).require(tokens.read(text, Token.Kind.ACCOUNT));
             if (!token.subject().equals(key)) {
                 problem = "it is for another account";
             } else if (!operators.trusts(token.issuer())) {

@@ -19,6 +19,7 @@ import tools.jackson.databind.JsonNode;
  * @param notBefore the start of its validity; 0 for none
  * @param expires the end of its validity; 0 for none
  * @param nats the NATS-specific claims: those of {@link ClaimShapes}, in the form of version 2 whatever the version of the JWT
+ * @param isOfVersion1 whether it is signed as in version 1
  */
 record Token(
         String issuer,
@@ -28,7 +29,9 @@ record Token(
         long issuedAt,
         long notBefore,
         long expires,
-        JsonNode nats) {
+        JsonNode nats,
+        boolean isOfVersion1) {
+
     private static final int LENGTH_MAX = 1 << 20;
 
     /** The kinds of JWTs, with the key that each is about, and the keys that may sign it. */
@@ -81,7 +84,7 @@ record Token(
     private static Token read(String text, Kind kind, Predicate<String> isVerified) {
         String[] parts = parts(text);
         Claims claims = Claims.read(parts[0], parts[1], kind);
-        Token token = of(claims.json(), kind);
+        Token token = of(claims, kind);
         if (!isVerified.test(token.subject)) {
             token.requireSignature(claims.signsHeader() ? parts[0] + '.' + parts[1] : parts[1], parts[2]);
         }
@@ -114,10 +117,11 @@ record Token(
     /** Parses a JWT whose signature was verified earlier: verifying it again for many clients would block their event loops. */
     static Token readAgain(String text, Kind kind) {
         String[] parts = parts(text);
-        return of(Claims.read(parts[0], parts[1], kind).json(), kind);
+        return of(Claims.read(parts[0], parts[1], kind), kind);
     }
 
-    private static Token of(JsonNode claims, Kind kind) {
+    private static Token of(Claims read, Kind kind) {
+        JsonNode claims = read.json();
         Token token = new Token(
                 claims.path("iss").asString(""),
                 claims.path("sub").asString(""),
@@ -126,7 +130,8 @@ record Token(
                 claims.path("iat").asLong(0),
                 claims.path("nbf").asLong(0),
                 claims.path("exp").asLong(0),
-                claims.path("nats"));
+                claims.path("nats"),
+                read.isOfVersion1());
         token.requireKind(kind);
         return token;
     }

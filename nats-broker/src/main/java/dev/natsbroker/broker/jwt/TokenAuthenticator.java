@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class TokenAuthenticator implements Authenticator {
     private final TokenUsers users;
     private final OperatorMode mode;
+    private final AllowedAlgorithms algorithms;
     private final @Nullable String sentinel;
     private final @Nullable CalloutServer server;
     private final @Nullable Callouts callouts;
@@ -44,6 +45,7 @@ public final class TokenAuthenticator implements Authenticator {
             LoginChecks checks) {
         this.users = new TokenUsers(mode.accounts(), mode::welcomes, clock);
         this.mode = mode;
+        this.algorithms = AllowedAlgorithms.of(mode.options());
         this.sentinel = mode.options().authorization().operator().defaultSentinel();
         this.server = server;
         this.callouts = server == null ? null : new Callouts(server, mode.options());
@@ -120,7 +122,7 @@ public final class TokenAuthenticator implements Authenticator {
             return CompletableFuture.completedFuture(new AuthResult.Rejected("authentication error - no user JWT"));
         }
         return unlessInvalid(() -> {
-            Token user = Token.read(text, Token.Kind.USER);
+            Token user = algorithms.require(Token.read(text, Token.Kind.USER));
             return whenAccountIsKnown(user, slow, next -> next.admit(user, text, credentials, slow));
         });
     }
@@ -221,7 +223,7 @@ public final class TokenAuthenticator implements Authenticator {
         if (text == null) {
             return new AuthResult.Rejected("authentication error - no user JWT");
         }
-        Token user = Token.readAgain(text, Token.Kind.USER);
+        Token user = algorithms.require(Token.readAgain(text, Token.Kind.USER));
         TrustedAccount named = mode.accounts().get(known.accountName());
         if (named == null || !users.knowsAccount(named.key())) {
             return new AuthResult.Rejected("its account has ended", AuthResult.Rejection.ACCOUNT_ENDED);
@@ -232,7 +234,7 @@ public final class TokenAuthenticator implements Authenticator {
         TrustedAccount account = users.accountOf(user);
         requireProof(user, account, proof);
         if (proof instanceof LoginProof.Callout callout && callout.presented() != null) {
-            requireStillSent(Token.readAgain(callout.presented(), Token.Kind.USER), account);
+            requireStillSent(algorithms.require(Token.readAgain(callout.presented(), Token.Kind.USER)), account);
         }
         UserIdentity identity =
                 users.identity(user, account, credentials, proof).named(known.name());

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jwt;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.SharedKind;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.text.PostQuantumKeys;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -185,6 +186,7 @@ final class UpdateRules {
     }
 
     private static void requireKey(NKey.Type type, String key, String claim) {
+        require(!PostQuantumKeys.isKey(key), claim + ": " + PostQuantumKeys.REFUSAL);
         require(
                 NKey.isPublicKey(type, key),
                 Subjects.quote(key) + " in " + claim + " is not a public "

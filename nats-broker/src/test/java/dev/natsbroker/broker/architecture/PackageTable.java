@@ -56,7 +56,7 @@ final class PackageTable {
                 "subject",
                 "runtime",
                 "text");
-        row("auth", "protocol", "config", "config.option", "message", "subject", "runtime");
+        row("auth", "protocol", "config", "config.option", "message", "subject", "runtime", "text");
         row("account", "auth", "config", "message", "subject", "runtime");
         row("events", "json", "message", "runtime");
         row("trace", "account", "json", "message", "subject");

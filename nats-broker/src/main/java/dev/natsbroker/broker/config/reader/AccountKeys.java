@@ -147,6 +147,7 @@ public final class AccountKeys {
 
     private static void nkey(ConfigEntry entry) {
         String key = entry.value().stringOrNull();
+        NkeyText.refusePostQuantum(key, entry.value());
         if (key == null || !NkeyText.isPublic(key, NkeyText.ACCOUNT)) {
             throw entry.error(
                     "Not a valid public nkey for an account: " + GoFormat.quote(GoFormat.text(entry.value())));

@@ -95,6 +95,7 @@ final class LeafUserKeys {
 
     private static LeafUser user(ConfigEntry block, OptionValues fields) {
         String nkey = fields.get(NKEY);
+        NkeyText.refusePostQuantum(nkey, block.value());
         if (nkey != null && !NkeyText.isPublic(nkey, NkeyText.USER)) {
             throw block.error("Not a valid public nkey for a user");
         }

@@ -74,6 +74,7 @@ final class UserKeys {
         if (nkey == null && user == null) {
             throw last.error("User entry requires a user");
         }
+        NkeyText.refusePostQuantum(nkey, last);
         if (nkey != null && !NkeyText.isPublic(nkey, NkeyText.USER)) {
             throw last.error("Not a valid public nkey for a user");
         }

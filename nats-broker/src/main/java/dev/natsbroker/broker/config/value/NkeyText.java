@@ -2,7 +2,9 @@ package dev.natsbroker.broker.config.value;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.text.PostQuantumKeys;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The format of public NKeys: the Base32 encoding of a prefix, a 32-byte key and a checksum. */
 public final class NkeyText {
@@ -27,10 +29,18 @@ public final class NkeyText {
 
     /** Returns the string if it is a public key of this type; otherwise fails with it, quoted between two texts. */
     public static String require(ConfigValue key, int prefix, String before, String after) {
+        refusePostQuantum(key.string(), key);
         if (!isPublic(key.string(), prefix)) {
             throw key.error(before + GoFormat.quote(key.string()) + after);
         }
         return key.string();
+    }
+
+    /** Fails at the position of {@code place} if the string is a post-quantum key. */
+    public static void refusePostQuantum(@Nullable String text, ConfigValue place) {
+        if (text != null && PostQuantumKeys.isKey(text)) {
+            throw place.error(PostQuantumKeys.REFUSAL);
+        }
     }
 
     /** Whether the string is a public key of the type with this prefix byte. */

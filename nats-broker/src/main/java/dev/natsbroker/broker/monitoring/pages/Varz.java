@@ -8,6 +8,8 @@ import dev.natsbroker.broker.config.IdentityOptions;
 import dev.natsbroker.broker.config.LimitKeys;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.config.MonitorOptions;
+import dev.natsbroker.broker.config.OperatorKeys;
+import dev.natsbroker.broker.config.SigningAlgorithms;
 import dev.natsbroker.broker.config.TimingOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.json.JsonObject;
@@ -195,6 +197,9 @@ final class Varz {
                 .with("feature_flags", identity.featureFlagsInForce())
                 .withNonEmpty("trusted_operators_jwt", operators)
                 .withNonEmpty("trusted_operators_claim", claims)
+                .withNonEmpty(
+                        "allowed_algorithms", SigningAlgorithms.allowedBy(options.get(OperatorKeys.ALLOWED_ALGORITHMS)))
+                .with("key_algorithms", List.of(SigningAlgorithms.ED25519))
                 .withNonEmpty("system_account", system == null ? null : system.name());
     }
 }

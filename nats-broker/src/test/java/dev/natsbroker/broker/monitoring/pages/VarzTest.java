@@ -70,6 +70,7 @@ class VarzTest {
             "config_load_time",
             "config_digest",
             "feature_flags",
+            "key_algorithms",
             "system_account",
             "slow_consumer_stats",
             "stale_connection_stats",
@@ -216,6 +217,9 @@ class VarzTest {
                                 "js_raft_delete_range": true,
                                 "js_snapshot_sources": false
                               },
+                              "key_algorithms": [
+                                "ed25519"
+                              ],
                               "system_account": "$SYS",
                             """);
         }
