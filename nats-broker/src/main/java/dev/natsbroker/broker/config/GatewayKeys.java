@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** The options of the {@code gateway} block. */
 public final class GatewayKeys {
 
+    /** A longer {@code ping_interval} is shortened to this. */
+    public static final Duration PING_INTERVAL_MAX = Duration.ofSeconds(15);
+
     static final OptionBlock TOP = new OptionBlock();
 
     private static final OptionBlock BLOCK = TOP.block("gateway")
@@ -59,6 +62,9 @@ public final class GatewayKeys {
                     OptionType.DURATION, "write_deadline")
             .zeroIsDefault()
             .doc("timeout of a write", "as for clients");
+    public static final Option<@Nullable Duration> PING_INTERVAL =
+            ListenerKeys.pingInterval(BLOCK, "as for clients, at most 15 s");
+    public static final Option<@Nullable Integer> PING_MAX = ListenerKeys.pingMax(BLOCK);
 
     static {
         reject("token", entry -> entry.text() != null, "Gateway authorization does not support tokens");

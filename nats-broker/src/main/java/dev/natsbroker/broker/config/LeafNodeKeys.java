@@ -64,6 +64,8 @@ public final class LeafNodeKeys {
                     OptionType.DURATION, "write_deadline")
             .zeroIsDefault()
             .doc("timeout of a write", "as for clients");
+    public static final Option<@Nullable Duration> PING_INTERVAL = ListenerKeys.pingInterval(BLOCK, "as for clients");
+    public static final Option<@Nullable Integer> PING_MAX = ListenerKeys.pingMax(BLOCK);
     public static final Option<CompressionOptions> COMPRESSION = CompressionKeys.declare(
                     BLOCK, CompressionMode.S2_AUTO, CompressionMode.S2_AUTO)
             .reloads("leafnode compression");

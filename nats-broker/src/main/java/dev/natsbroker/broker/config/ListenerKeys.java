@@ -10,6 +10,7 @@ import dev.natsbroker.broker.config.option.OptionValues;
 import dev.natsbroker.broker.config.option.PropertyForm;
 import dev.natsbroker.broker.config.value.ConfigScalars;
 import dev.natsbroker.broker.config.value.UnsupportedParts;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,32 @@ final class ListenerKeys {
                 .doc(meaning + "; 0 to disable it, or -1 for a random one", "off");
         listen(block, entry -> withHost(entry, host).set(port, portOf(entry, 0)));
         return port;
+    }
+
+    /** Declares {@code ping_interval} for the connections to other servers. */
+    static Option<@Nullable Duration> pingInterval(OptionBlock block, String byDefault) {
+        return block.optional(OptionType.DURATION, "ping_interval")
+                .zeroIsDefault()
+                .range(ListenerKeys::problemOfInterval)
+                .doc("interval between PINGs", byDefault);
+    }
+
+    private static @Nullable String problemOfInterval(String name, @Nullable Duration interval) {
+        return interval != null && interval.isNegative()
+                ? name + " is " + GoFormat.duration(interval) + ": use a positive time, such as \"10s\""
+                : null;
+    }
+
+    /** Declares {@code ping_max} likewise. */
+    static Option<@Nullable Integer> pingMax(OptionBlock block) {
+        return block.optional(OptionType.INTEGER, "ping_max")
+                .zeroIsDefault()
+                .range(ListenerKeys::problemOfCount)
+                .doc("unanswered PINGs before a connection is stale", "as for clients");
+    }
+
+    private static @Nullable String problemOfCount(String name, @Nullable Integer count) {
+        return count != null && count < 0 ? name + " is " + count + ": use a positive number" : null;
     }
 
     static void listen(OptionBlock block, Consumer<ConfigEntry> setter) {

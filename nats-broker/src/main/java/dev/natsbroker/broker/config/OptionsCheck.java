@@ -6,6 +6,8 @@ import dev.natsbroker.broker.config.value.HostAndPortText;
 import dev.natsbroker.broker.config.value.NkeyText;
 import dev.natsbroker.broker.config.value.SubjectSyntax;
 import dev.natsbroker.broker.config.value.UnsupportedParts;
+import dev.natsbroker.broker.subject.AccountFunctions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -401,6 +403,11 @@ final class OptionsCheck {
         warnOfDomains(warnings);
         if (options.jetStream().enabled() && options.jetStream().storeDirectory() == null) {
             warnings.add("Temporary storage directory used, data could be lost on system reboot");
+        }
+        Duration ping = options.get(GatewayKeys.PING_INTERVAL);
+        if (ping != null && ping.compareTo(GatewayKeys.PING_INTERVAL_MAX) > 0) {
+            warnings.add("gateway ping_interval is " + GoFormat.duration(ping) + ", so the maximum of "
+                    + GoFormat.duration(GatewayKeys.PING_INTERVAL_MAX) + " applies");
         }
         warnOfIgnored(warnings);
         return warnings;

@@ -13,6 +13,7 @@ import dev.natsbroker.broker.cluster.PeerLogin;
 import dev.natsbroker.broker.cluster.PeerPort;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.GatewayKeys;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
@@ -56,7 +57,6 @@ public final class Gateways implements AutoCloseable {
     static final int ALL_INTEREST_ENDS = 3;
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration PING_INTERVAL_MAX = Duration.ofSeconds(15);
 
     private static final String KIND = "Gateway";
 
@@ -125,12 +125,14 @@ public final class Gateways implements AutoCloseable {
 
     private static Settings settingsOf(BrokerOptions options, PeerHost host) {
         GatewayOptions gateway = options.gateway();
-        Duration ping = options.timing().pingInterval();
+        Duration ping = Objects.requireNonNullElse(
+                options.get(GatewayKeys.PING_INTERVAL), options.timing().pingInterval());
+        Integer pingMax = options.get(GatewayKeys.PING_MAX);
         PeerLimits limits = PeerLimits.of(
                 options,
                 gateway.writeDeadline(),
-                ping.compareTo(PING_INTERVAL_MAX) > 0 ? PING_INTERVAL_MAX : ping,
-                options.timing().pingMax(),
+                ping.compareTo(GatewayKeys.PING_INTERVAL_MAX) > 0 ? GatewayKeys.PING_INTERVAL_MAX : ping,
+                Objects.requireNonNullElse(pingMax, options.timing().pingMax()),
                 Objects.requireNonNullElse(gateway.timeout(), DEFAULT_TIMEOUT));
         TlsOptions common = gateway.tls();
         Map<String, PeerTls> ownTls = new TreeMap<>();

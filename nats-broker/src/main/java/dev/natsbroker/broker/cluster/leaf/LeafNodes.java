@@ -14,6 +14,7 @@ import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.ConnectionType;
+import dev.natsbroker.broker.config.LeafNodeKeys;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.TlsOptions;
@@ -123,11 +124,13 @@ public final class LeafNodes implements AutoCloseable {
                 .with("port", port == null ? 0 : port.address().getPort())
                 .with("jetstream", options.jetStream().enabled())
                 .with("domain", Objects.requireNonNullElse(options.jetStream().domain(), ""));
+        Duration ping = options.get(LeafNodeKeys.PING_INTERVAL);
+        Integer pingMax = options.get(LeafNodeKeys.PING_MAX);
         this.limits = PeerLimits.of(
                 options,
                 leafs.writeDeadline(),
-                options.timing().pingInterval(),
-                options.timing().pingMax(),
+                Objects.requireNonNullElse(ping, options.timing().pingInterval()),
+                Objects.requireNonNullElse(pingMax, options.timing().pingMax()),
                 Objects.requireNonNullElse(leafs.authTimeout(), DEFAULT_TIMEOUT));
         this.admission = admission;
         this.cluster = cluster;
