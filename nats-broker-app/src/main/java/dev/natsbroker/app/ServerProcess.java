@@ -185,7 +185,7 @@ final class ServerProcess {
     }
 
     private static boolean verifies(@Nullable TlsOptions tls) {
-        return tls != null && (tls.verify() || tls.verifyAndMap());
+        return tls != null && (tls.verify() || tls.verifyAndMap() || tls.verifyOptional());
     }
 
     private boolean hasFileChanged() {

@@ -296,6 +296,7 @@ public record NatsBrokerProperties(
             @Nullable Path caFile,
             @DefaultValue List<Certificate> certs,
             @DefaultValue("false") boolean verify,
+            @DefaultValue("false") boolean verifyOptional,
             @DefaultValue("false") boolean verifyAndMap,
             @DefaultValue("false") boolean insecure,
             @DefaultValue List<String> cipherSuites,

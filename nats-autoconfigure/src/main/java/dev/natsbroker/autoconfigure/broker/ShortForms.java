@@ -23,6 +23,7 @@ final class ShortForms {
     private static final Pattern JETSTREAM = Pattern.compile("(" + ACCOUNT + ")?/jetstream");
     private static final Pattern LISTEN = Pattern.compile("(" + PORT + ")?/listen");
     private static final Pattern OCSP_PEER = Pattern.compile("(" + PORT + ")?/tls/ocsppeer|/(?:mqtt|console)/ocsppeer");
+    private static final Pattern VERIFY = Pattern.compile("(" + PORT + ")?/tls/verify");
     private static final Pattern COMPRESSION =
             Pattern.compile("(/cluster|" + LEAF_NODES + "|" + ConfNames.REMOTE + ")/compression");
     private static final Pattern EMPTY_ACCOUNT = Pattern.compile(ACCOUNT);
@@ -66,6 +67,9 @@ final class ShortForms {
             return jetStream();
         } else if (is(OCSP_PEER)) {
             return child("verify", property.getValue());
+        } else if (is(VERIFY) && text().equalsIgnoreCase("optional")) {
+            // The released property is a boolean.
+            return Map.of(name.name(), false, name.name().getParent().append("verify-optional"), true);
         } else if (is(COMPRESSION)) {
             return child("mode", text());
         } else if (path.equals("/ocsp")) {

@@ -51,6 +51,10 @@ final class TlsMapping {
         if (properties.get(path) instanceof NatsBrokerProperties.Tls block) {
             TlsOptions.Builder tls =
                     map(path, block).toBuilder().ocspPeer(ocspPeer).checkKnownUrls(checksUrls);
+            if (DeclaredProperty.isForServers(port) && block.verifyOptional()) {
+                throw problem(path
+                        + ".verify is optional, but routes and gateways must always present a certificate; remove it");
+            }
             // As in nats.conf, every server must present a certificate.
             return DeclaredProperty.isForServers(port) ? tls.verify(true).build() : tls.build();
         }
@@ -80,6 +84,9 @@ final class TlsMapping {
             requireNoFiles(prefix, bundleName, tls);
             addBundle(options, bundles.apply(bundleName));
         }
+        if (tls.verifyOptional() && !tls.verify() && tls.verifyAndMap()) {
+            throw problem(path + ".verify is optional, but verify-and-map requires a certificate; remove one of them");
+        }
         if (!tls.cipherSuites().isEmpty()) {
             options.cipherSuites(tls.cipherSuites());
         }
@@ -93,6 +100,8 @@ final class TlsMapping {
                         .map(pair -> new TlsCertificate(pair.certFile(), pair.keyFile()))
                         .toList())
                 .verify(tls.verify() || tls.verifyAndMap())
+                // A source with higher precedence may have set verify.
+                .verifyOptional(tls.verifyOptional() && !tls.verify())
                 .verifyAndMap(tls.verifyAndMap())
                 .insecure(tls.insecure())
                 .allowInsecureCipherSuites(tls.allowInsecureCipherSuites())

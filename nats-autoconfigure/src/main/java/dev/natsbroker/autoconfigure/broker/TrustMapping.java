@@ -32,7 +32,16 @@ final class TrustMapping {
         read("resolver", properties, values, block -> resolver((Map<?, ?>) block));
         read("resolver_preload", properties, values, accounts -> preload((Map<?, ?>) accounts));
         read("proxies", properties, values, proxies -> proxies((List<?>) proxies));
-        read("ocsp", properties, values, mode -> stapling((String) mode, values));
+        Object mode = properties.get("ocsp.mode");
+        Object skew = properties.get("ocsp.allowed-clockskew");
+        if (mode != null || skew != null) {
+            Map<String, Object> block = Map.of(
+                    "mode",
+                    staplingMode(Objects.toString(mode, "auto"), values),
+                    "allowed_clockskew",
+                    Objects.requireNonNullElse(skew, ""));
+            OptionProperties.parse("ocsp", Objects.requireNonNull(Declarations.find("ocsp")), block, values);
+        }
     }
 
     private static void read(
@@ -80,7 +89,7 @@ final class TrustMapping {
                         .toList());
     }
 
-    private static Object stapling(String written, OptionValues values) {
+    private static String staplingMode(String written, OptionValues values) {
         String mode = written.strip().toLowerCase(Locale.ROOT);
         if (!STAPLING_MODES.contains(mode)) {
             throw problem("ocsp.mode '" + written + "' is unknown: use " + String.join(", ", STAPLING_MODES));
@@ -91,7 +100,7 @@ final class TrustMapping {
             throw problem("ocsp is set without " + names.replaceFirst(", ([^,]*)$", " or $1")
                     + "; set one of them, or move ocsp to the file that has them");
         }
-        return Map.of("mode", mode);
+        return mode;
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.config.option.OptionBlock;
 import dev.natsbroker.broker.config.option.OptionType;
 import dev.natsbroker.broker.config.option.OptionValues;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -20,6 +21,7 @@ public final class Declarations {
 
     private static final List<OptionBlock> PARTS = List.of(
             ServerKeys.TOP,
+            StaplingKeys.TOP,
             LimitKeys.TOP,
             TimingKeys.TOP,
             LogKeys.TOP,
@@ -101,22 +103,33 @@ public final class Declarations {
     static void overlay(OptionValues values, OptionValues source) {
         OperatorKeys.complete(source, values);
         List<Declaration<@Nullable TlsOptions>> stapled = tlsOfClientPorts();
-        StaplingMode mode =
-                source.has(ServerKeys.STAPLING) ? source.get(ServerKeys.STAPLING) : staplingOf(values, stapled);
-        values.setAll(source).unset(ServerKeys.STAPLING);
+        TlsOptions before = firstOf(values, stapled);
+        StaplingMode mode = source.has(StaplingKeys.MODE) ? source.get(StaplingKeys.MODE) : before.stapling();
+        Duration skew =
+                source.has(StaplingKeys.CLOCK_SKEW) ? source.get(StaplingKeys.CLOCK_SKEW) : before.staplingClockSkew();
+        values.setAll(source);
+        values.unset(StaplingKeys.MODE);
+        values.unset(StaplingKeys.CLOCK_SKEW);
         for (Option<@Nullable TlsOptions> port : stapled) {
             TlsOptions tls = values.get(port);
-            values.set(port, tls == null ? null : tls.toBuilder().stapling(mode).build());
+            values.set(
+                    port,
+                    tls == null
+                            ? null
+                            : tls.toBuilder()
+                                    .stapling(mode)
+                                    .staplingClockSkew(skew)
+                                    .build());
         }
     }
 
-    private static StaplingMode staplingOf(OptionValues values, List<Declaration<@Nullable TlsOptions>> ports) {
+    private static TlsOptions firstOf(OptionValues values, List<Declaration<@Nullable TlsOptions>> ports) {
         for (Option<@Nullable TlsOptions> port : ports) {
             TlsOptions tls = values.get(port);
             if (tls != null) {
-                return tls.stapling();
+                return tls;
             }
         }
-        return StaplingMode.OFF;
+        return TlsOptions.defaults();
     }
 }

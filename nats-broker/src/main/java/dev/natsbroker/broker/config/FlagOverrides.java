@@ -68,9 +68,9 @@ final class FlagOverrides {
         requireSupported();
         server();
         logging();
-        security(base);
-        cluster(base);
         try {
+            security(base);
+            cluster(base);
             return new BrokerOptionsBuilder(
                             new OptionValues().setAll(base.values()).setAll(values))
                     .build();
@@ -210,6 +210,7 @@ final class FlagOverrides {
                         .certs(List.of())
                         .keyMaterial(null)
                         .verify(flags.on(TLS_VERIFY))
+                        .verifyOptional(flags.isOptional(TLS_VERIFY))
                         .insecure(false)
                         .cipherSuites(fresh.cipherSuites())
                         .curvePreferences(fresh.curvePreferences())

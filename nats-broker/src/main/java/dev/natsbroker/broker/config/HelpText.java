@@ -54,7 +54,8 @@ final class HelpText {
                     --tls                        Enable TLS for clients; --tls=false overrides the configuration file
                     --tlscert <file>             Certificate of the server, PEM
                     --tlskey <file>              Private key of the certificate, PEM
-                    --tlsverify                  Enable TLS and require client certificates
+                    --tlsverify                  Enable TLS and require client certificates; --tlsverify=optional
+                                                 verifies a certificate only if the client presents one
                     --tlscacert <file>           CA certificates for verifying client certificates, PEM
 
             Clusters:

@@ -69,13 +69,6 @@ public final class ServerKeys {
             TOP.optional(ListenerKeys.TLS_FOR_CLIENTS, "tls").reloadsSilently().doc("a [`tls` block](#tls)");
     public static final Option<Boolean> ALLOW_NON_TLS =
             TOP.flag("allow_non_tls").fixed("AllowNonTLS").doc("whether to also accept clients without TLS");
-    static final Option<StaplingMode> STAPLING = TOP.option(
-                    OptionType.custom(String.class, TlsKeys::stapling), StaplingMode.OFF, "ocsp")
-            .property("ocsp.mode")
-            .reloadsSilently()
-            .doc(
-                    "[OCSP stapling](../security.md#ocsp-stapling): `true`, or the `mode` `auto`, `must`, `always` or `never`",
-                    "`never`");
 
     private ServerKeys() {}
 

@@ -28,8 +28,6 @@ final class TlsKeys {
 
     private static final String PAIR = "error parsing X509 certificate/key pair";
     private static final String NO_CERTIFICATES = "error parsing certificates config: it cannot be {type}";
-    private static final String STAPLING_URL =
-            "start the JVM with -Djdk.tls.stapling.responderURI=URL for certificates that name no responder";
     private static final OptionType<Path> FILE = OptionType.PATH.inFile(TlsKeys::file);
     private static final OptionType<Boolean> FLAG = OptionType.BOOLEAN.inFile(TlsKeys::flag);
 
@@ -53,8 +51,14 @@ final class TlsKeys {
             .withoutKey()
             .reloadsSilently()
             .doc("name of a Spring SSL bundle with the key and the trusted certificates, instead of files");
-    static final Option<Boolean> VERIFY =
-            BLOCK.option(FLAG, false, "verify").reloadsSilently().doc("whether to require a client certificate");
+    static final Option<Boolean> VERIFY = BLOCK.option(FLAG, false, "verify")
+            .readBy(TlsKeys::verify)
+            .reloadsSilently()
+            .doc("whether to require a client certificate; `optional` verifies one only if the client presents it");
+    static final Option<Boolean> VERIFY_OPTIONAL = BLOCK.option(FLAG, false, "verify_optional")
+            .withoutKey()
+            .reloadsSilently()
+            .doc("whether to verify a client certificate only if there is one; the same as `verify: optional`");
     static final Option<Boolean> VERIFY_AND_MAP = BLOCK.option(FLAG, false, "verify_and_map")
             .fixed("TLSMap")
             .doc("whether to require a client certificate, and map it to a user");
@@ -110,6 +114,8 @@ final class TlsKeys {
                     "whether routes or gateways accept only servers with a [certificate for a host](../security.md#known-urls) among their configured URLs");
     static final Option<StaplingMode> STAPLING =
             BLOCK.derived(StaplingMode.OFF, "stapling").reloadsSilently();
+    static final Option<Duration> STAPLING_CLOCK_SKEW =
+            BLOCK.derived(StaplingKeys.DEFAULT_CLOCK_SKEW, "stapling_clockskew").reloadsSilently();
 
     static {
         BLOCK.unsupported(
@@ -152,8 +158,13 @@ final class TlsKeys {
             throw Objects.requireNonNull(BLOCK.written(block, CHECK_KNOWN_URLS))
                     .error("verify_cert_and_check_known_urls not supported in this context");
         }
+        if (isForServers && values.get(VERIFY_OPTIONAL)) {
+            ConfigValue written = Objects.requireNonNull(BLOCK.written(block, VERIFY));
+            block.problems().withoutEffect("verify", written, "routes and gateways must always present a certificate");
+            values.unset(VERIFY_OPTIONAL);
+        }
         boolean verify = isForServers || values.get(VERIFY) || values.get(VERIFY_AND_MAP);
-        TlsOptions tls = new TlsOptions.Builder(values).verify(verify).build();
+        TlsOptions tls = block.valid(new TlsOptions.Builder(values).verify(verify)::build);
         if (!tls.certs().isEmpty() && tls.certFile() != null) {
             throw block.error("error parsing tls config, cannot combine 'cert_file' option with 'certs' option");
         }
@@ -201,6 +212,15 @@ final class TlsKeys {
     private static boolean flag(ConfigEntry entry) {
         return entry.expect(
                 entry.value().booleanOrNull(), "error parsing tls config, expected '{name}' to be a boolean");
+    }
+
+    private static void verify(ConfigEntry entry) {
+        if ("optional".equalsIgnoreCase(entry.value().stringOrNull())) {
+            entry.values().set(VERIFY_OPTIONAL, true);
+        } else {
+            String problem = "error parsing tls config, expected '{name}' to be a boolean or 'optional'";
+            entry.values().set(VERIFY, entry.expect(entry.value().booleanOrNull(), problem));
+        }
     }
 
     private static long rateLimit(ConfigEntry entry) {
@@ -293,25 +313,6 @@ final class TlsKeys {
         return new TlsCertificate(last.expect(certFile, problem), last.expect(keyFile, problem));
     }
 
-    /** Reads the top-level {@code ocsp}: a boolean, or a map with the {@code mode}. */
-    static StaplingMode stapling(ConfigEntry entry) {
-        Boolean flag = entry.value().booleanOrNull();
-        if (flag != null) {
-            return flag ? StaplingMode.AUTO : StaplingMode.OFF;
-        }
-        StaplingMode mode = StaplingMode.AUTO;
-        for (Map.Entry<String, ConfigValue> field :
-                entry.map("error parsing ocsp config: it cannot be {type}").entrySet()) {
-            ConfigValue value = field.getValue();
-            switch (field.getKey()) {
-                case "mode" -> mode = staplingMode(value);
-                case "url", "urls" -> UnsupportedParts.requireOff(field.getKey(), value, STAPLING_URL);
-                default -> throw value.error("error parsing ocsp config: unsupported field string");
-            }
-        }
-        return mode;
-    }
-
     /** Reads the top-level {@code ocsp_cache}. The note also appears for {@code false}, because that does not disable the cache. */
     static void ignoreOcspCache(ConfigEntry entry) {
         if (entry.value().booleanOrNull() == null && !UnsupportedParts.isOff(entry.value())) {
@@ -319,15 +320,5 @@ final class TlsKeys {
         }
         entry.problems()
                 .note(entry.value(), "\"ocsp_cache\" has no effect: responses are always cached, in memory only");
-    }
-
-    private static StaplingMode staplingMode(ConfigValue value) {
-        return switch (value.string().toLowerCase(Locale.ROOT)) {
-            case "always" -> StaplingMode.ALWAYS;
-            case "must" -> StaplingMode.MUST;
-            case "auto" -> StaplingMode.AUTO;
-            case "never" -> StaplingMode.OFF;
-            default -> throw value.error("error parsing ocsp config: unsupported ocsp mode string");
-        };
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param certs additional certificate and key files
  * @param keyMaterial key and trust material supplied programmatically instead of by files
  * @param verify whether clients must present a valid certificate
+ * @param verifyOptional whether clients are asked for a certificate, which must be valid if they present one
  * @param verifyAndMap whether the client certificate is also mapped to a user
  * @param insecure whether verification of the peer's certificate is skipped
  * @param cipherSuites names of the cipher suites in order of preference; empty for the default
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param pinnedCerts SHA-256 of accepted client public keys, lower-case hex; empty for any
  * @param ocspPeer OCSP revocation checking of client certificates; null to disable it
  * @param stapling OCSP stapling of the server's certificate
+ * @param staplingClockSkew how far in the future the OCSP response for the server's certificate may be dated
  * @param checkKnownUrls whether an inbound route or gateway authenticates by a certificate for the host of a configured URL
  */
 public record TlsOptions(
@@ -37,6 +39,7 @@ public record TlsOptions(
         List<TlsCertificate> certs,
         @Nullable TlsKeyMaterial keyMaterial,
         boolean verify,
+        boolean verifyOptional,
         boolean verifyAndMap,
         boolean insecure,
         List<String> cipherSuites,
@@ -49,10 +52,16 @@ public record TlsOptions(
         Set<String> pinnedCerts,
         @Nullable OcspPeerOptions ocspPeer,
         StaplingMode stapling,
+        Duration staplingClockSkew,
         boolean checkKnownUrls) {
 
     /** Validates the ranges and copies the collections. */
     public TlsOptions {
+        if (verifyOptional && (verify || verifyAndMap)) {
+            throw new IllegalArgumentException(
+                    "cannot combine 'verify: optional' with options requiring client certificates:"
+                            + " set verify to true, or remove verify_and_map");
+        }
         certs = List.copyOf(certs);
         cipherSuites = List.copyOf(cipherSuites);
         curvePreferences = List.copyOf(curvePreferences);
@@ -78,6 +87,7 @@ public record TlsOptions(
                 .certs(certs)
                 .keyMaterial(keyMaterial)
                 .verify(verify)
+                .verifyOptional(verifyOptional)
                 .verifyAndMap(verifyAndMap)
                 .insecure(insecure)
                 .cipherSuites(cipherSuites)
@@ -90,6 +100,7 @@ public record TlsOptions(
                 .pinnedCerts(pinnedCerts)
                 .ocspPeer(ocspPeer)
                 .stapling(stapling)
+                .staplingClockSkew(staplingClockSkew)
                 .checkKnownUrls(checkKnownUrls);
     }
 
@@ -122,6 +133,10 @@ public record TlsOptions(
 
         public Builder verify(boolean verify) {
             return with(TlsKeys.VERIFY, verify);
+        }
+
+        public Builder verifyOptional(boolean verifyOptional) {
+            return with(TlsKeys.VERIFY_OPTIONAL, verifyOptional);
         }
 
         public Builder verifyAndMap(boolean verifyAndMap) {
@@ -172,6 +187,10 @@ public record TlsOptions(
             return with(TlsKeys.STAPLING, stapling);
         }
 
+        public Builder staplingClockSkew(Duration staplingClockSkew) {
+            return with(TlsKeys.STAPLING_CLOCK_SKEW, staplingClockSkew);
+        }
+
         public Builder checkKnownUrls(boolean checkKnownUrls) {
             return with(TlsKeys.CHECK_KNOWN_URLS, checkKnownUrls);
         }
@@ -185,6 +204,7 @@ public record TlsOptions(
                     get(TlsKeys.CERTS),
                     get(TlsKeys.KEY_MATERIAL),
                     get(TlsKeys.VERIFY),
+                    get(TlsKeys.VERIFY_OPTIONAL),
                     get(TlsKeys.VERIFY_AND_MAP),
                     get(TlsKeys.INSECURE),
                     get(TlsKeys.CIPHER_SUITES),
@@ -197,6 +217,7 @@ public record TlsOptions(
                     get(TlsKeys.PINNED_CERTS),
                     get(TlsKeys.OCSP_PEER),
                     get(TlsKeys.STAPLING),
+                    get(TlsKeys.STAPLING_CLOCK_SKEW),
                     get(TlsKeys.CHECK_KNOWN_URLS));
         }
     }

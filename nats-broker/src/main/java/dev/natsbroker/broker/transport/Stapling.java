@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.transport;
 
 import dev.natsbroker.broker.config.StaplingMode;
+import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.URI;
@@ -49,9 +50,11 @@ final class Stapling {
      * @return the certificates, where each stapled one includes its issuer, which the JDK needs for the OCSP request
      * @throws TlsSetupException if the responder cannot be queried, or a certificate is revoked
      */
-    static TlsCredentials prepare(TlsCredentials credentials, StaplingMode mode, BrokerClock clock) {
+    static TlsCredentials prepare(TlsCredentials credentials, TlsOptions options, BrokerClock clock) {
         List<TlsKeyPair> pairs = credentials.pairs().stream()
-                .map(pair -> isStapled(pair.chain().get(0), mode) ? checked(pair, credentials, mode, clock) : pair)
+                .map(pair -> isStapled(pair.chain().get(0), options.stapling())
+                        ? checked(pair, credentials, options, clock)
+                        : pair)
                 .toList();
         return new TlsCredentials(pairs, credentials.authorities());
     }
@@ -68,7 +71,7 @@ final class Stapling {
     }
 
     private static TlsKeyPair checked(
-            TlsKeyPair pair, TlsCredentials credentials, StaplingMode mode, BrokerClock clock) {
+            TlsKeyPair pair, TlsCredentials credentials, TlsOptions options, BrokerClock clock) {
         TlsKeyPair whole = pair.withIssuer(credentials.authorities());
         IssuedCertificate link =
                 new IssuedCertificate(whole.chain().get(0), whole.chain().get(1));
@@ -84,7 +87,15 @@ final class Stapling {
         } catch (CompletionException | GeneralSecurityException e) {
             throw problem(link, "exhausted ocsp servers: " + responder + ": " + e.getMessage(), e);
         }
-        if (response.status() != OcspResponse.Status.GOOD && mode != StaplingMode.AUTO) {
+        if (response.from().isAfter(clock.now().plus(options.staplingClockSkew()))) {
+            throw problem(
+                    link,
+                    "the response is dated " + response.from() + ", more than "
+                            + options.staplingClockSkew().toSeconds()
+                            + "s in the future; correct the clocks, or raise ocsp.allowed_clockskew",
+                    null);
+        }
+        if (response.status() != OcspResponse.Status.GOOD && options.stapling() != StaplingMode.AUTO) {
             throw problem(link, response.status().name().toLowerCase(Locale.ROOT), null);
         }
         return whole;

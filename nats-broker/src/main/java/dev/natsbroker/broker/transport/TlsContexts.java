@@ -75,11 +75,12 @@ final class TlsContexts {
         return jdkServer(options, credentials, noAuthorities().getTrustManagers(), ClientAuth.NONE);
     }
 
-    /** Creates server contexts that require client certificates. They share no sessions. */
+    /** Creates server contexts that verify client certificates. They share no sessions. */
     static Supplier<SslContext> verifyingServers(TlsOptions options, TlsCredentials credentials) {
         TrustManager[] trust = trustOf(options, credentials).getTrustManagers();
         return () -> {
-            SslContext context = jdkServer(options, credentials, trust, ClientAuth.REQUIRE);
+            SslContext context = jdkServer(
+                    options, credentials, trust, options.verifyOptional() ? ClientAuth.OPTIONAL : ClientAuth.REQUIRE);
             context.sessionContext().setSessionTimeout((int) VERIFIED_SESSION_LIFETIME.toSeconds());
             return context;
         };

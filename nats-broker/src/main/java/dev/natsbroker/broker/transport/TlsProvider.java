@@ -23,7 +23,7 @@ record TlsProvider(@Nullable String obstacle) {
     static TlsProvider of(TlsOptions options, TlsCredentials credentials) {
         // BoringSSL rejects clients with Ed25519 or P-521 keys, and Netty cannot shorten the lifetime of its TLS 1.3
         // sessions.
-        boolean verifies = options.verify() || options.verifyAndMap();
+        boolean verifies = options.verify() || options.verifyAndMap() || options.verifyOptional();
         return of(() -> verifies ? "client certificates are verified" : obstacle(options, credentials));
     }
 

@@ -63,12 +63,12 @@ public final class TlsSetup {
         this.allowNonTls = allowNonTls;
         this.check = new PeerCheck(options, clock);
         this.limiter = new HandshakeLimiter(options.connectionRateLimit(), clock, log);
-        TlsCredentials credentials = Stapling.prepare(TlsCredentials.load(options), options.stapling(), clock);
+        TlsCredentials credentials = Stapling.prepare(TlsCredentials.load(options), options, clock);
         boolean staples = Stapling.isUsed(credentials, options.stapling());
         this.handshakes = staples ? Stapling.handshakes() : ImmediateExecutor.INSTANCE;
         this.timeout = staples ? Stapling.handshakeTimeout(options.timeout()) : options.timeout();
         this.groups = KeyExchangeGroups.of(options.curvePreferences(), credentials.certificates());
-        boolean verifies = options.verify() || options.verifyAndMap();
+        boolean verifies = options.verify() || options.verifyAndMap() || options.verifyOptional();
         this.provider = TlsProvider.of(options, credentials);
         this.nativePeers = isForPeers ? NativePeerTls.of(options, credentials, log) : null;
         if (verifies) {
@@ -91,7 +91,7 @@ public final class TlsSetup {
         if (ocsp == null) {
             return null;
         }
-        if (chains == null) {
+        if (chains == null || options.verifyOptional()) {
             throw new TlsSetupException(
                     "OCSP peer verification for client connections requires TLS verify (mTLS) to be enabled");
         }
@@ -203,7 +203,7 @@ public final class TlsSetup {
         return revocation;
     }
 
-    /** Whether clients have to present a certificate; otherwise none is requested. */
+    /** Whether clients are asked for a certificate. */
     boolean verifiesClients() {
         return chains != null;
     }

@@ -73,6 +73,7 @@ public final class TestAuthority implements AutoCloseable {
     private final HttpServer responder;
     private final X509Certificate certificate;
     private volatile Answer answer = Answer.GOOD;
+    private volatile String answerTime = START;
     private volatile CountDownLatch silence = new CountDownLatch(0);
 
     public TestAuthority() {
@@ -90,6 +91,11 @@ public final class TestAuthority implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Sets the thisUpdate of further answers. */
+    public void dateAnswers(String time) {
+        answerTime = time;
     }
 
     /** What is said from now on. */
@@ -308,7 +314,7 @@ public final class TestAuthority implements AutoCloseable {
         Der data = sequence(
                 Der.of(0xA1, List.of(answer == Answer.MALFORMED ? sequence(status) : Der.parse(NAME.getEncoded()))),
                 time(START),
-                sequence(sequence(certificateId, status, time(START), Der.of(0xA0, List.of(time(end))))));
+                sequence(sequence(certificateId, status, time(answerTime), Der.of(0xA0, List.of(time(end))))));
         Der basic = signed(data, (answer == Answer.FORGED ? strangersKeys : keys).getPrivate());
         Der bytes = sequence(new Der(Der.OBJECT_IDENTIFIER, OCSP_BASIC), new Der(0x04, basic.encode()));
         return sequence(new Der(0x0A, new byte[1]), Der.of(0xA0, List.of(bytes)));

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * argument that is not a flag. An argument {@code --some.property=value}, which nats-server does not have, is passed through.
  */
 public final class Flags {
+    private static final String OPTIONAL = "optional";
+
     private final Map<FlagDefinition, Object> values = new EnumMap<>(FlagDefinition.class);
     private final List<String> words = new ArrayList<>();
     private final List<String> passedOn = new ArrayList<>();
@@ -70,6 +72,10 @@ public final class Flags {
         FlagDefinition flag = FlagDefinition.named(name);
         if (flag == null) {
             throw new FlagException("flag provided but not defined: -" + name);
+        }
+        if (flag == FlagDefinition.TLS_VERIFY && OPTIONAL.equalsIgnoreCase(value)) {
+            values.put(flag, OPTIONAL);
+            return index + 1;
         }
         if (flag.kind() == FlagDefinition.Kind.SWITCH) {
             values.put(flag, value == null || truth(name, value));
@@ -137,6 +143,11 @@ public final class Flags {
     /** Whether a switch is given and on. */
     public boolean on(FlagDefinition flag) {
         return Boolean.TRUE.equals(values.get(flag));
+    }
+
+    /** Whether a switch has the third value that {@code --tlsverify} takes. */
+    public boolean isOptional(FlagDefinition flag) {
+        return OPTIONAL.equals(values.get(flag));
     }
 
     @Nullable
