@@ -123,6 +123,10 @@ final class SecurityMapping {
     }
 
     private static MappingOptions mapping(String path, NatsBrokerProperties.Mapping mapping) {
+        // The binder leaves out what is not set, whatever the records declare.
+        if (mapping.source() == null || mapping.destinations().stream().anyMatch(to -> to.destination() == null)) {
+            throw problem(path + ": each entry needs a source, and each of its destinations a destination");
+        }
         String single = mapping.destination();
         if ((single == null) == mapping.destinations().isEmpty()) {
             throw problem(path + ": '" + mapping.source() + "' needs either a destination or destinations");

@@ -30,15 +30,15 @@ public record AccountOptions(
         @Nullable TraceOptions tracing,
         List<String> verifiedSender) {
 
-    /** Copies the lists. */
+    /** Copies the lists, and replaces the functions that stand for the hash of an account. */
     public AccountOptions {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("account name is empty; give the account a name");
         }
         users = List.copyOf(users);
-        mappings = List.copyOf(mappings);
-        exports = List.copyOf(exports);
-        imports = List.copyOf(imports);
+        mappings = ResolvedSubjects.inMappings(name, mappings);
+        exports = ResolvedSubjects.inExports(name, exports);
+        imports = ResolvedSubjects.inImports(name, imports);
         verifiedSender = List.copyOf(verifiedSender);
         for (String filter : verifiedSender) {
             if (!Subjects.isValid(filter)) {

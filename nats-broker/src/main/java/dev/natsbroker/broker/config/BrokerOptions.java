@@ -82,7 +82,7 @@ public record BrokerOptions(
     @API(status = API.Status.INTERNAL)
     public BrokerOptions {
         accounts = accounts instanceof TreePMap ? accounts : Collections.unmodifiableMap(new LinkedHashMap<>(accounts));
-        mappings = List.copyOf(mappings);
+        mappings = ResolvedSubjects.inMappings(GLOBAL_ACCOUNT, mappings);
         values = new OptionValues()
                 .setAll(values)
                 .setAll(identity.toBuilder().values)

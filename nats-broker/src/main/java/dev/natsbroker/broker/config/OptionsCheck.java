@@ -33,6 +33,10 @@ final class OptionsCheck {
         limits();
         logins();
         leafNodeAccounts();
+        for (LeafRemoteOptions remote : options.leafNodes().remotes()) {
+            denyList("deny_imports", remote.denyImports());
+            denyList("deny_exports", remote.denyExports());
+        }
         options.allUsers().forEach(this::permissions);
         new SharingCheck(options.accounts()).requireValid();
         requireNoAuthUser(options.authorization().noAuthUser());
@@ -123,6 +127,16 @@ final class OptionsCheck {
         if (!options.authorization().operator().isEnabled()) {
             requireAccount(options.leafNodes().account());
             options.leafNodes().users().forEach(user -> requireAccount(user.account()));
+        }
+    }
+
+    private static void denyList(String key, List<String> entries) {
+        for (String entry : entries) {
+            String problem = AccountFunctions.problemOf(
+                    AccountFunctions.ofDenyList("", "").resolve(entry));
+            if (problem != null) {
+                throw new ConfigException("invalid " + key + " of a leafnodes remote: " + problem);
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.subject.AccountFunctions;
 import dev.natsbroker.broker.subject.InvalidMappingException;
 import dev.natsbroker.broker.subject.SubjectPairing;
 import dev.natsbroker.broker.subject.Subjects;
@@ -51,6 +52,11 @@ public final class SharingCheck {
 
     /** Returns why the export is invalid, or null if it is valid. */
     public @Nullable String problemOf(ExportOptions export) {
+        String ofFunction = AccountFunctions.problemOf(export.subject());
+        if (ofFunction != null) {
+            return "Error adding " + name(export.kind()) + " export " + GoFormat.quote(export.subject()) + ": "
+                    + ofFunction;
+        }
         LatencyOptions latency = export.latency();
         if (latency != null && export.response() != ServiceResponse.SINGLETON) {
             return "Error adding service latency sampling for "
@@ -98,6 +104,10 @@ public final class SharingCheck {
         if (imported.prefix() != null
                 && !Subjects.isLiteral(bytes(imported.prefix()), 0, bytes(imported.prefix()).length)) {
             return "stream import prefix can not contain wildcard tokens";
+        }
+        String ofFunction = AccountFunctions.problemOf(imported.subject() + '.' + imported.localSubject());
+        if (ofFunction != null) {
+            return ofFunction;
         }
         SubjectPairing pairing;
         try {

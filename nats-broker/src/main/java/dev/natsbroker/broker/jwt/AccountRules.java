@@ -69,6 +69,6 @@ final class AccountRules {
         if (AccountReader.kindNamed(nats.path("kind").asString("")) != imported.kind()) {
             return "has the wrong kind";
         }
-        return Activations.covers(nats, imported) ? null : "has too narrow a subject";
+        return Activations.covers(Activations.subjectOf(activation), imported) ? null : "has too narrow a subject";
     }
 }

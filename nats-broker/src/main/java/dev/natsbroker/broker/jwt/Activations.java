@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.config.ExportOptions;
 import dev.natsbroker.broker.config.ImportOptions;
+import dev.natsbroker.broker.subject.AccountFunctions;
 import dev.natsbroker.broker.subject.SubjectPairing;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
@@ -62,20 +63,28 @@ record Activations(TrustedAccount exporter, JsonNode export) {
 
     /** Whether these are the activations of that export. */
     boolean areFor(ExportOptions read) {
+        String subject = export.path("subject").asString("");
         return AccountReader.kind(export) == read.kind()
-                && export.path("subject").asString("").equals(read.subject());
+                && AccountFunctions.of(exporter.key()).resolve(subject).equals(read.subject());
     }
 
     /** Whether an account may have this import at a time: an activation for one part of an export grants no other part. */
     boolean allows(SignedAccount importer, ImportOptions imported, long seconds) {
-        return of(importer).stream().anyMatch(token -> token.isValidAt(seconds) && covers(token.nats(), imported));
+        // An activation repeats the import's subject as it is written, so its functions mean the same.
+        AccountFunctions functions = AccountFunctions.ofImport(importer.key(), exporter.key());
+        return of(importer).stream()
+                .anyMatch(token -> token.isValidAt(seconds) && covers(functions.resolve(subjectOf(token)), imported));
     }
 
     /** Whether the subject of an activation covers an import's subject, however the import writes its wildcards. */
-    static boolean covers(JsonNode granted, ImportOptions imported) {
+    static boolean covers(String granted, ImportOptions imported) {
         return Subjects.covers(
-                granted.path("subject").asString("").getBytes(StandardCharsets.UTF_8),
+                granted.getBytes(StandardCharsets.UTF_8),
                 SubjectPairing.of(imported.subject(), imported.localSubject()).fromPattern());
+    }
+
+    static String subjectOf(Token activation) {
+        return activation.nats().path("subject").asString("");
     }
 
     private boolean isActivation(Token token, SignedAccount importer) {

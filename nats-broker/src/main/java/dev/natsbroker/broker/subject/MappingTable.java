@@ -118,6 +118,10 @@ public final class MappingTable {
          */
         public Builder add(String source, String destination, int weightPercent, @Nullable String scope) {
             try {
+                String problem = AccountFunctions.problemOf(source + '.' + destination);
+                if (problem != null) {
+                    throw new InvalidMappingException(problem);
+                }
                 sources.computeIfAbsent(source, Source::new).add(destination, weightPercent, scope);
             } catch (InvalidMappingException e) {
                 throw e.adding(source);

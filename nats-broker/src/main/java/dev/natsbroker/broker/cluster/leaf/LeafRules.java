@@ -16,6 +16,7 @@ import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.ServiceResponses;
+import dev.natsbroker.broker.subject.AccountFunctions;
 import dev.natsbroker.broker.subject.RoutedSubjects;
 import dev.natsbroker.broker.subject.ServerSubjects;
 import dev.natsbroker.broker.subject.Subjects;
@@ -56,7 +57,8 @@ record LeafRules(
         return new LeafRules(
                 narrow(
                         granted.subscribe(),
-                        connect.texts("deny_pub"),
+                        AccountFunctions.ofDenyList(connect.text("remote_account"), account.name())
+                                .resolve(connect.texts("deny_pub")),
                         connect.is("is_hub") ? List.of() : apart,
                         account),
                 compile(granted.publish(), List.of()).ofLeafNodeIn(account.aliases(), List.of()),
@@ -76,9 +78,14 @@ record LeafRules(
                 .filter(entry -> remote.hub() || shared.maySubscribeToPartOf(entry.getBytes(UTF_8), null))
                 .toList();
         List<String> redundant = remote.hub() ? List.of() : apart;
+        AccountFunctions functions = AccountFunctions.ofDenyList(account.name(), info.text("remote_account"));
         return new LeafRules(
-                narrow(info.rules("export"), remote.denyExports(), redundant, account),
-                narrow(new SubjectRules(told.allow(), aboutShared), remote.denyImports(), redundant, account),
+                narrow(info.rules("export"), functions.resolve(remote.denyExports()), redundant, account),
+                narrow(
+                        new SubjectRules(told.allow(), aboutShared),
+                        functions.resolve(remote.denyImports()),
+                        redundant,
+                        account),
                 null,
                 null,
                 shared,

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.config.reader;
 
+import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.config.MappingOptions;
+import dev.natsbroker.broker.config.ResolvedSubjects;
 import dev.natsbroker.broker.config.WeightedDestination;
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigValue;
@@ -123,7 +125,9 @@ final class MappingsReader {
             }
         }
         try {
-            check.check(mapping.source(), mapping.destinations());
+            // The hash of any account has the same form.
+            MappingOptions resolved = ResolvedSubjects.inMapping(BrokerOptions.GLOBAL_ACCOUNT, mapping);
+            check.check(resolved.source(), resolved.destinations());
             return null;
         } catch (IllegalArgumentException e) {
             return e.getMessage();

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.monitoring.pages;
 
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.subject.AccountFunctions;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -97,10 +98,13 @@ record AccountClaims(JsonNode claims) {
 
     /** The claims about an export; a missing node if there are none. */
     private JsonNode export(String type, String subject) {
+        AccountFunctions functions = AccountFunctions.of(claims.path("sub").asString(""));
         return claims.at("/nats/exports")
                 .valueStream()
                 .filter(export -> export.path("type").asString("").equals(type)
-                        && export.path("subject").asString("").equals(subject))
+                        && functions
+                                .resolve(export.path("subject").asString(""))
+                                .equals(subject))
                 .findFirst()
                 .orElse(MissingNode.getInstance());
     }
