@@ -12,6 +12,7 @@ import dev.natsbroker.broker.subject.MappingTable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /** Loads the server options from, highest precedence first, flags, the configuration file and Spring properties. Reread on reload. */
 final class OptionsSource {
@@ -29,8 +30,13 @@ final class OptionsSource {
      * @throws UnusableOptionsException if they cannot be read, with a message for the operator
      */
     LoadedConfig load(BrokerOptions base) {
+        return load(base, commandLine.configFile());
+    }
+
+    /** The same with another file than that of the command line. */
+    LoadedConfig load(BrokerOptions base, @Nullable String file) {
         try {
-            return commandLine.load(loader, base);
+            return commandLine.load(loader, base, file);
         } catch (ConfigException e) {
             throw new UnusableOptionsException(String.valueOf(e.getMessage()), e);
         }

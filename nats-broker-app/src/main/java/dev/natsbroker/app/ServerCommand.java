@@ -6,7 +6,6 @@ import dev.natsbroker.broker.BrokerStartException;
 import dev.natsbroker.broker.BrokerVersion;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CommandLine;
-import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.SignalRequest;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreProblems;
@@ -32,7 +31,7 @@ final class ServerCommand {
         try {
             return switch (commandLine.action()) {
                 case RUN -> commandLine.isTakeoverDryRun() ? dryRun(commandLine) : runServer(commandLine);
-                case TEST_CONFIG -> testConfig(commandLine);
+                case TEST_CONFIG -> new CheckCommand(commandLine, console).run();
                 case SIGNAL -> signal(commandLine.signal());
                 case VERSION -> print("nats-server: v" + BrokerVersion.COMPATIBLE + "\n" + BrokerVersion.product());
                 case HELP -> print(CommandLine.usage());
@@ -56,20 +55,6 @@ final class ServerCommand {
     private int fail(String message) {
         console.complain(message);
         return FAILED;
-    }
-
-    private int testConfig(CommandLine commandLine) {
-        LoadedConfig loaded = new OptionsSource(commandLine).load(BrokerOptions.defaults());
-        // A server starts in spite of warnings, so they must not fail an upgrade of the Helm chart.
-        if (!loaded.warnings().isEmpty() && !"ignore".equals(System.getenv("NATS_SERVER_TEST_WARNINGS"))) {
-            return fail(String.join("\n", loaded.warnings()));
-        }
-        loaded.warnings().forEach(console::complain);
-        ServerProcess.check(loaded.options());
-        loaded.notes().forEach(console::complain);
-        console.complain("configuration file " + commandLine.configFile() + " is valid ("
-                + loaded.options().process().configDigest() + ")");
-        return DONE;
     }
 
     private int dryRun(CommandLine commandLine) {

@@ -91,6 +91,17 @@ final class SpringHost {
         }
     }
 
+    /**
+     * Starts the context and closes it again. It has no port of its own, and uses the broker only for requests.
+     *
+     * @throws UnusableOptionsException if it cannot start
+     */
+    void tryContext(ContextSettings settings) {
+        SpringPages pages = new SpringPages(
+                ProcessLog.open(ServerLogSettings.of(BrokerOptions.defaults().log())));
+        run(settings, pages, beans -> {}).close();
+    }
+
     private void attach(String path, SpringPages pages) {
         MonitoringServer monitoring = server.broker().monitoring();
         if (monitoring != null) {

@@ -17,6 +17,7 @@ import dev.natsbroker.broker.transport.ChannelInterceptor;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -153,6 +154,17 @@ public final class NatsBrokerBuilder {
         } catch (IllegalArgumentException e) {
             throw new BrokerStartException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /**
+     * Why a broker with these options cannot apply all of {@code wanted} by a reload; empty if it can.
+     *
+     * @throws IllegalArgumentException if a start would refuse one of them
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public List<String> restartReasons(BrokerOptions wanted) {
+        return BrokerRuntime.restartReasons(options, wanted, environment());
     }
 
     /**

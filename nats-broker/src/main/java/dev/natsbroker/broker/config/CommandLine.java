@@ -32,7 +32,7 @@ public final class CommandLine {
     public enum Action {
         /** Start the server. */
         RUN,
-        /** Validate the configuration file and exit. */
+        /** Validate the configuration and exit. */
         TEST_CONFIG,
         /** Send a signal to a running server. */
         SIGNAL,
@@ -84,10 +84,13 @@ public final class CommandLine {
         if (flags.nonEmpty(FlagDefinition.SIGNAL) != null) {
             return signalParts(flags).length > 2 ? Action.FAIL : Action.SIGNAL;
         }
-        if (flags.on(FlagDefinition.TEST)) {
-            return flags.nonEmpty(FlagDefinition.CONFIG) == null ? Action.FAIL : Action.TEST_CONFIG;
+        if (flags.has(FlagDefinition.TEST_RELOAD)) {
+            boolean isComplete = flags.on(FlagDefinition.TEST)
+                    && flags.nonEmpty(FlagDefinition.CONFIG) != null
+                    && flags.nonEmpty(FlagDefinition.TEST_RELOAD) != null;
+            return isComplete ? Action.TEST_CONFIG : Action.FAIL;
         }
-        return Action.RUN;
+        return flags.on(FlagDefinition.TEST) ? Action.TEST_CONFIG : Action.RUN;
     }
 
     private static String failure(Flags flags) {
@@ -99,7 +102,7 @@ public final class CommandLine {
             return "invalid signal parameters: ["
                     + String.join(" ", List.of(parts).subList(2, parts.length)) + "]";
         }
-        return "must specify [-c, --config] option to check configuration file syntax";
+        return "--test_reload can only be used together with -t and two files: use -t -c RUNNING.conf --test_reload NEW.conf";
     }
 
     private static String[] signalParts(Flags flags) {
@@ -124,6 +127,11 @@ public final class CommandLine {
     /** The configuration file; null if none is given. */
     public @Nullable String configFile() {
         return flags.nonEmpty(FlagDefinition.CONFIG);
+    }
+
+    /** The file whose reload {@link Action#TEST_CONFIG} checks; null if none is given. */
+    public @Nullable String reloadedFile() {
+        return flags.text(FlagDefinition.TEST_RELOAD);
     }
 
     /**
@@ -152,11 +160,12 @@ public final class CommandLine {
      * @throws ConfigException if the file or a flag is invalid
      */
     public LoadedConfig load(ConfigLoader loader, BrokerOptions base) {
-        String file = configFile();
+        return load(loader, base, configFile());
+    }
+
+    /** The same with another file. */
+    public LoadedConfig load(ConfigLoader loader, BrokerOptions base, @Nullable String file) {
         LoadedConfig loaded = file == null ? new LoadedConfig(base, List.of()) : loader.load(file, base);
-        if (action == Action.TEST_CONFIG) {
-            return loaded;
-        }
         return loaded.withOptions(new FlagOverrides(flags, loader.files()).over(loaded.options()));
     }
 

@@ -18,7 +18,9 @@ final class HelpText {
                 -m, --http_port <port>           Port for monitoring over HTTP
                 -ms,--https_port <port>          Port for monitoring over HTTPS
                 -c, --config <file>              Configuration file
-                -t                               Check the configuration file and exit
+                -t                               Check the configuration, as a start would, and exit
+                    --test_reload <file>         With -t, check whether a server on -c could reload this file
+                                                 (exit status 3 if it needs a restart)
                 -sl,--signal <signal>[=<pid>]    Send ldm, stop, quit, term, reopen or reload to a running server;
                                                  <pid> is a process id or the path of a pid file
 

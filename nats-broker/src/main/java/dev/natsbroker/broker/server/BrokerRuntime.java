@@ -127,6 +127,11 @@ public final class BrokerRuntime {
         ConfigurationCheck.load(options, OperatorOptions.NONE, environment, null);
     }
 
+    /** See {@link ConfigurationCheck#restartReasons}. */
+    public static List<String> restartReasons(BrokerOptions running, BrokerOptions wanted, Environment environment) {
+        return ConfigurationCheck.restartReasons(running, wanted, environment);
+    }
+
     /**
      * Opens and starts the services; nothing stays open if one fails.
      *

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.auth.LoginChecks;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CalloutOptions;
 import dev.natsbroker.broker.config.OperatorOptions;
+import dev.natsbroker.broker.config.OptionsDifference;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.jwt.AccountResolver;
 import dev.natsbroker.broker.jwt.CalloutAuthenticator;
@@ -30,7 +31,9 @@ import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.transport.EventLoops;
 import dev.natsbroker.broker.transport.TlsSetup;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +94,33 @@ final class ConfigurationCheck {
                 webSocketTls == null ? null : TlsSetup.withoutInfo(webSocketTls, clock, log),
                 tlsOfParts(options, clock, log),
                 credentials);
+    }
+
+    /**
+     * Why a server that has started with {@code running} cannot apply all of {@code wanted} by a reload; empty if it can.
+     *
+     * @throws IllegalArgumentException if a start would refuse one of them
+     */
+    static List<String> restartReasons(BrokerOptions running, BrokerOptions wanted, Environment environment) {
+        BrokerOptions before =
+                load(running, OperatorOptions.NONE, environment, null).options();
+        ReloadedOptions reloaded = new ReloadedOptions(before, wanted);
+        List<String> reasons = new ArrayList<>();
+        reloaded.deferred()
+                .forEach(option -> reasons.add("the change of " + option + " takes effect only at a restart"));
+        BrokerOptions after = load(reloaded.options(), OperatorOptions.NONE, environment, null)
+                .options();
+        reasons.addAll(OptionsDifference.between(before, after).refused());
+        try {
+            TrustedOperators.requireAcceptable(
+                    after.authorization().operator(),
+                    before.authorization().operator(),
+                    environment.clock().now().getEpochSecond(),
+                    new VerifiedTokens());
+        } catch (IllegalArgumentException noRenewal) {
+            reasons.add(String.valueOf(noRenewal.getMessage()));
+        }
+        return reasons;
     }
 
     /** The configuration in effect with other accounts; it reads no files. */

@@ -30,26 +30,53 @@ import org.jspecify.annotations.Nullable;
  * server has chosen at its start, such as a random port, and if nats-server accepts a change that needs a restart here. Used by one thread.
  */
 final class ReloadedOptions {
-    private final BrokerView view;
     private final BrokerOptions running;
     private final BrokerOptions wanted;
     private final BrokerOptionsBuilder applied;
     private final List<String> deferred = new ArrayList<>();
 
     ReloadedOptions(BrokerView view, BrokerOptions wanted) {
-        this.view = view;
         this.running = view.options();
         this.wanted = wanted;
         this.applied = wanted.toBuilder();
         if (view.isRunning()) {
-            keepPorts();
-            keepStore();
+            keepPorts(view);
+            keepStore(view.jetStream());
         }
         keepIf(
                 view.serverId().equals(wanted.identity().serverName())
                         && running.identity().serverName() == null,
                 ServerKeys.NAME);
-        deferClusterName();
+        ServersView servers = view.servers();
+        if (servers != null) {
+            deferClusterName(servers.clusterName());
+        }
+        deferResolver();
+    }
+
+    /** For a test without a server, which knows nothing of what a start has chosen. */
+    ReloadedOptions(BrokerOptions running, BrokerOptions wanted) {
+        this.running = running;
+        this.wanted = wanted;
+        this.applied = wanted.toBuilder();
+        for (Option<Integer> port : List.of(
+                ServerKeys.PORT,
+                MonitorKeys.HTTP_PORT,
+                MonitorKeys.HTTPS_PORT,
+                WebSocketKeys.PORT,
+                MqttKeys.PORT,
+                ConsoleKeys.PORT,
+                ClusterKeys.PORT,
+                GatewayKeys.PORT,
+                LeafNodeKeys.PORT)) {
+            keepIf(running.get(port) != 0 && wanted.get(port) == ListenOptions.RANDOM_PORT, port);
+        }
+        keepIf(
+                isSame(wanted.jetStream().dataDirectory(), running.jetStream().dataDirectory()),
+                JetStreamKeys.STORE_DIR);
+        if (running.hasOtherServers()) {
+            deferClusterName(running.cluster().name());
+        }
         deferResolver();
     }
 
@@ -68,7 +95,7 @@ final class ReloadedOptions {
         }
     }
 
-    private void keepPorts() {
+    private void keepPorts(BrokerView view) {
         keepPort(ServerKeys.PORT, view.clientAddress());
         keepPort(
                 running.get(MonitorKeys.HTTP_PORT) == 0 ? MonitorKeys.HTTPS_PORT : MonitorKeys.HTTP_PORT,
@@ -89,8 +116,7 @@ final class ReloadedOptions {
         keepIf(bound != null && (port == ListenOptions.RANDOM_PORT || port == bound.getPort()), option);
     }
 
-    private void keepStore() {
-        JetStreamView jetStream = view.jetStream();
+    private void keepStore(@Nullable JetStreamView jetStream) {
         if (jetStream == null || !wanted.jetStream().enabled()) {
             return;
         }
@@ -105,15 +131,12 @@ final class ReloadedOptions {
     }
 
     /** A JetStream cluster places its streams by the name that each server had at its start, and only a start generates a name. */
-    private void deferClusterName() {
-        ServersView servers = view.servers();
+    private void deferClusterName(@Nullable String inUse) {
         String name = wanted.cluster().name();
-        if (servers == null
-                || Objects.equals(name, running.cluster().name())
-                || wanted.gateway().enabled()) {
+        if (Objects.equals(name, running.cluster().name()) || wanted.gateway().enabled()) {
             return;
         }
-        if (name == null || running.hasJetStreamCluster() && !name.equals(servers.clusterName())) {
+        if (name == null || running.hasJetStreamCluster() && !name.equals(inUse)) {
             applied.set(ClusterKeys.NAME, running.cluster().name());
             deferred.add("cluster.name");
         }

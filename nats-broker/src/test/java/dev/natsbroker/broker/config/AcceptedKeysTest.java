@@ -45,6 +45,7 @@ class AcceptedKeysTest {
     private static final Set<FlagDefinition> COMMANDS = EnumSet.of(
             FlagDefinition.CONFIG,
             FlagDefinition.TEST,
+            FlagDefinition.TEST_RELOAD,
             FlagDefinition.TAKEOVER_DRY_RUN,
             FlagDefinition.SIGNAL,
             FlagDefinition.HELP,

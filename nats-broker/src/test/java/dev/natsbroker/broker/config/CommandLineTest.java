@@ -94,7 +94,7 @@ class CommandLineTest {
                 "foo|FAIL|unrecognized command: \"foo\"",
                 "-T false|FAIL|unrecognized command: \"false\"",
                 "-- -p|FAIL|unrecognized command: \"-p\"",
-                "-t|FAIL|must specify [-c, --config] option to check configuration file syntax",
+                "-t --test_reload f|FAIL|--test_reload can only be used together with -t and two files: use -t -c RUNNING.conf --test_reload NEW.conf",
                 "-sl a=b=c=d|FAIL|invalid signal parameters: [c d]",
             })
     void shouldReject(String line, Action action, String message) {
@@ -222,17 +222,17 @@ class CommandLineTest {
     }
 
     @Test
-    void shouldOnlyReadTheFileWhenItIsTested() {
+    void shouldApplyTheFlagsWhenTheFileIsTested() {
         files.put("f", "port: 5");
 
-        CommandLine commandLine = CommandLine.parse("-t", "-c", "f", "-tls", "-p", "7");
+        CommandLine commandLine = CommandLine.parse("-t", "-c", "f", "-p", "7");
 
         assertThat(commandLine
                         .load(loader, BrokerOptions.defaults())
                         .options()
                         .listen()
                         .port())
-                .isEqualTo(5);
+                .isEqualTo(7);
     }
 
     @ParameterizedTest

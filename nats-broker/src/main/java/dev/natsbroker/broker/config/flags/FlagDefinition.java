@@ -17,6 +17,7 @@ public enum FlagDefinition {
     HTTPS_PORT(Kind.NUMBER, "https_port", "ms"),
     CONFIG(Kind.TEXT, "config", "c"),
     TEST(Kind.SWITCH, "t"),
+    TEST_RELOAD(Kind.TEXT, "test_reload"),
     SIGNAL(Kind.TEXT, "signal", "sl"),
     LOG(Kind.TEXT, "log", "l"),
     LOG_TIME(Kind.SWITCH, "logtime", "T"),
