@@ -255,6 +255,11 @@ final class FaultPoints {
         }
 
         @Override
+        public long room(byte[] subject, Runnable onRoom) {
+            return publisher.room(subject, onRoom);
+        }
+
+        @Override
         public long denials() {
             return publisher.denials();
         }

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.SubjectPairing;
+import org.jspecify.annotations.Nullable;
 
 /** Delivers imported messages to a subscription, under their subject in the subscription's account. Thread-safe. */
 public record ShadowSink(Subscription receiver, StreamImport imported) implements MessageSink {
@@ -25,6 +26,11 @@ public record ShadowSink(Subscription receiver, StreamImport imported) implement
         } finally {
             message.shownAs(here, 0, 0); // restored for the next receiver
         }
+    }
+
+    @Override
+    public long room(Subscription shadow, DeliveryBatch batch, @Nullable Runnable onRoom) {
+        return receiver.sink().room(receiver, batch, onRoom);
     }
 
     @Override

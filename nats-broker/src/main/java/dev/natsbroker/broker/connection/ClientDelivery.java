@@ -10,6 +10,7 @@ import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.refusal.RefusalCause;
 import dev.natsbroker.broker.runtime.ServerLog.Level;
 import dev.natsbroker.broker.subject.Subjects;
+import org.jspecify.annotations.Nullable;
 
 /** Writes messages to a NATS client. Called on the publishers' threads. */
 final class ClientDelivery implements ClientSink, PackSink, Staging.DeliveryCounter {
@@ -62,6 +63,12 @@ final class ClientDelivery implements ClientSink, PackSink, Staging.DeliveryCoun
             link.loop().run(() -> session.subscriptionDone(subscription));
         }
         return true;
+    }
+
+    /** {@inheritDoc} A client that only watches must not set the pace of those that the messages are meant for. */
+    @Override
+    public long room(Subscription subscription, DeliveryBatch batch, @Nullable Runnable onRoom) {
+        return subscription.isAddressee() ? link.roomForReader(batch, onRoom) : Long.MAX_VALUE;
     }
 
     /** Returns the delivery's number if the subscription has a limit, -1 beyond that limit, and otherwise a number that no limit has. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * they make no progress for {@code write_deadline}, or when memory runs low. A link to another server is not closed at {@code max_pending},
  * because it carries the messages of many clients: {@link WaitRule} decides who waits for it.
  *
- * <p>Owned by the link's event loop, except for {@link #hasSpace}, {@link #outOfMemory} and what {@link WaitRule} reads.
+ * <p>Owned by the link's event loop, except for {@link #hasSpace}, {@link #roomForReader}, {@link #outOfMemory} and what {@link WaitRule} reads.
  */
 final class Backlog implements LinkBacklog {
     /** A peer with more pending bytes than this stalls its publishers briefly, so that queues stay in the CPU cache. */
@@ -34,6 +34,10 @@ final class Backlog implements LinkBacklog {
     private volatile LinkRole role = LinkRole.CLIENT;
     private volatile @Nullable PauseWatch pause;
     private volatile boolean hasEnded;
+
+    /** Null until a reader of a stream waits, which it never does for most connections. */
+    private volatile @Nullable WaitingReaders readers;
+
     private long sentBytesAtProgress;
     private long progressNanos;
     private boolean isDeadlineArmed;
@@ -63,6 +67,7 @@ final class Backlog implements LinkBacklog {
     /** The connection accepts no more messages, so nobody has to wait for it. */
     void end() {
         hasEnded = true;
+        wakeReaders();
     }
 
     boolean hasEnded() {
@@ -138,6 +143,31 @@ final class Backlog implements LinkBacklog {
         return true;
     }
 
+    /** See {@link OutboundLink#roomForReader}; on the reader's thread. */
+    long roomForReader(long stagedBytes, @Nullable Runnable onRoom) {
+        if (onRoom != null && WaitRule.roomForReader(this, stagedBytes) <= 0) {
+            waitingReaders().add(onRoom);
+        }
+        // Read again after the registration: a flush in between has woken nobody.
+        return WaitRule.roomForReader(this, stagedBytes);
+    }
+
+    private synchronized WaitingReaders waitingReaders() {
+        WaitingReaders waiting = readers;
+        if (waiting == null) {
+            waiting = new WaitingReaders();
+            readers = waiting;
+        }
+        return waiting;
+    }
+
+    private void wakeReaders() {
+        WaitingReaders waiting = readers;
+        if (waiting != null && !waiting.isEmpty() && WaitRule.resumesReaders(this)) {
+            waiting.wake();
+        }
+    }
+
     /** Whether the peer is so far from its limits that the largest reads of many publishers cannot reach them. */
     boolean isShort(long stagedBytes) {
         return queue.pendingBytes() + queue.inTransitBytes() + stagedBytes < SOFT_PENDING / 2
@@ -146,6 +176,7 @@ final class Backlog implements LinkBacklog {
 
     /** Checks the backlog after a flush. */
     void flushed() {
+        wakeReaders();
         long pending = queue.pendingBytes();
         if (pending > link.limits().maxPending() && !leadsToServer()) {
             cutOff(); // responses count too: a client may send PINGs without reading

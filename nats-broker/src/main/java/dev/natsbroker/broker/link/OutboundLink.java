@@ -109,6 +109,11 @@ public final class OutboundLink implements BatchedOutput {
         return space > 0 && hasSpace(target, batch) ? (int) space : 0;
     }
 
+    /** See {@link dev.natsbroker.broker.message.MessageSink#room}. */
+    public long roomForReader(DeliveryBatch batch, @Nullable Runnable onRoom) {
+        return backlog.roomForReader(staging(batch).bytes(), onRoom);
+    }
+
     /** Must be called before writing to {@code target}. */
     public void begin(Staging target, DeliveryBatch batch) {
         if (target.isEmpty()) {

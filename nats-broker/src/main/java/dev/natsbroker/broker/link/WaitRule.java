@@ -7,12 +7,38 @@ import dev.natsbroker.broker.message.PausableSender;
 /**
  * Decides who waits for a link to another server. A burst should close no link, and a slow link should delay nobody. Where these conflict,
  * senders wait for a route, a gateway or an uplink. No connection waits for a leaf node, because any device could then set the pace of its hub:
- * {@link OutboundMemory} closes it instead. The readers of a stream wait for every link, since each delays only its own delivery.
+ * {@link OutboundMemory} closes it instead. The readers of a stream wait for every link, since each delays only its own delivery. They also wait
+ * for a client, and much earlier: their messages are stored, so a backlog would only use memory and ack wait.
  *
  * <p>Called on the sender's thread.
  */
 final class WaitRule {
+    /** Enough to keep a socket busy, and too little to stall the client's publishers. */
+    private static final long READER_PENDING = Backlog.SOFT_PENDING / 2;
+
     private WaitRule() {}
+
+    /** See {@link OutboundLink#roomForReader}. One reader gets at most half of the limit at a time, so that others find room after it. */
+    static long roomForReader(Backlog client, long stagedBytes) {
+        long limit = limitForReaders(client);
+        return client.hasEnded() ? limit / 2 : Math.min(limit / 2, limit - unsent(client) - stagedBytes);
+    }
+
+    /** Whether the client has caught up far enough for its waiting readers to go on. */
+    static boolean resumesReaders(Backlog client) {
+        return client.hasEnded() || unsent(client) <= limitForReaders(client) / 4;
+    }
+
+    /** Each thread can exceed it by one message, and none sees what the others have staged. */
+    private static long limitForReaders(Backlog client) {
+        return Math.clamp(client.maxPending() / 4, 2, READER_PENDING);
+    }
+
+    /** The pending bytes of a socket that is not blocked leave without a further flush, so nothing would end a wait for them. */
+    private static long unsent(Backlog client) {
+        long pending = client.pendingBytes();
+        return client.inTransitBytes() + (pending > 0 && client.isBlocked() ? pending : 0);
+    }
 
     /** Makes the sender of {@code batch} stall or wait if it has to. Returns false if its message is to be dropped instead. */
     static boolean admits(Backlog target, long stagedBytes, DeliveryBatch batch) {

@@ -12,6 +12,16 @@ public interface MessageSink {
      */
     boolean deliver(Message message, Subscription subscription, DeliveryBatch batch);
 
+    /**
+     * How many bytes a reader of a stream may send to {@code subscription} before it asks again; any positive number admits one message. Only
+     * a client of this server sets a limit. Called on the thread that owns {@code batch}.
+     *
+     * @param onRoom if there is no room, runs once when there is some again, on any thread; must not block
+     */
+    default long room(Subscription subscription, DeliveryBatch batch, @Nullable Runnable onRoom) {
+        return Long.MAX_VALUE;
+    }
+
     /** Whether this sink is the final receiver, rather than a link to another server or account. */
     default boolean isReceiver() {
         return true;

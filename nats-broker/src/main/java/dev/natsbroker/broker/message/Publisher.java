@@ -28,6 +28,14 @@ public interface Publisher {
         return null;
     }
 
+    /**
+     * How many bytes a reader of a stream may publish to {@code subject} before it asks again: see {@link MessageSink#room}. Without room it
+     * waits for {@code onRoom}, which is to be the same object each time.
+     */
+    default long room(byte[] subject, Runnable onRoom) {
+        return Long.MAX_VALUE;
+    }
+
     /** Whether {@code subject} has a subscriber. */
     boolean hasInterest(byte[] subject, int offset, int length);
 

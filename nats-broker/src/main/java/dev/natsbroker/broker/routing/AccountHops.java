@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AccountHops {
     /** A longer chain is an import cycle that configuration validation did not detect. */
-    private static final int DEPTH_MAX = 8;
+    static final int DEPTH_MAX = 8;
 
     private final List<Crossing> hops = new ArrayList<>();
     private int depth;

@@ -58,6 +58,11 @@ public record GuardedPublisher(Publisher next, ApiGuard guard) implements Publis
     }
 
     @Override
+    public long room(byte[] subject, Runnable onRoom) {
+        return next.room(subject, onRoom);
+    }
+
+    @Override
     public long denials() {
         return next.denials();
     }

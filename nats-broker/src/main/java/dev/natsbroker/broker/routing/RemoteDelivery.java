@@ -50,6 +50,9 @@ final class RemoteDelivery {
     /** Reused for each message; the first {@link #used} elements are in use. */
     private final List<Departure> departures = new ArrayList<>();
 
+    /** The members of the current queue group that have no room for a consumer's message. */
+    private final List<Subscription> passedOver = new ArrayList<>();
+
     private final QueueNames noQueues = new QueueNames();
 
     private int used;
@@ -293,6 +296,19 @@ final class RemoteDelivery {
             long weight = weightAt(distance, message, matches, group, source);
             isServed = weight > 0 && offerAt(distance, weight, message, matches, group, source);
         }
+        isServed = isServed || offerWithoutRoom(message);
+        passedOver.clear();
+        return isServed;
+    }
+
+    /** The clients that were passed over because they are behind still come before losing the message. */
+    private boolean offerWithoutRoom(Message message) {
+        int count = passedOver.size();
+        int first = count == 0 ? 0 : random.nextInt(count);
+        boolean isServed = false;
+        for (int i = 0; i < count && !isServed; i++) {
+            isServed = offer(message, passedOver.get((first + i) % count));
+        }
         return isServed;
     }
 
@@ -353,8 +369,12 @@ final class RemoteDelivery {
         }
         for (int i = 0; i < size; i++) {
             Subscription member = matches.member(group, (first + i) % size);
-            if (isCandidate(member, distance, message, source)
-                    && offerMember(message, member, matches, group, source)) {
+            if (!isCandidate(member, distance, message, source)) {
+                continue;
+            }
+            if (ClientRoom.isLackingFor(message, member, batch)) {
+                passedOver.add(member);
+            } else if (offerMember(message, member, matches, group, source)) {
                 return true;
             }
         }

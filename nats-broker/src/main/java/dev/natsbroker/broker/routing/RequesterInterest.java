@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * match cache.
  */
 final class RequesterInterest implements BooleanSupplier {
-    private final byte[] inbox;
-    private final MatchCache matchCache;
+    final byte[] inbox;
+    final MatchCache matchCache;
 
     /** @param matchCache the cache of the requester's account */
     RequesterInterest(byte[] inbox, MatchCache matchCache) {

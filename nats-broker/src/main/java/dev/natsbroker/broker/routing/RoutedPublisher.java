@@ -98,6 +98,11 @@ public final class RoutedPublisher implements Publisher {
     }
 
     @Override
+    public long room(byte[] subject, Runnable onRoom) {
+        return ClientRoom.on(subject, matchCache, router, onRoom);
+    }
+
+    @Override
     public long denials() {
         return router.batch().denials();
     }

@@ -235,6 +235,11 @@ public final class Router {
             Message message, Matches<Subscription> matches, int group, @Nullable MessageSink skipped) {
         int size = matches.groupSize(group);
         int start = size == 1 ? 0 : random.nextInt(size);
+        for (int left = size - 1;
+                left > 0 && ClientRoom.isLackingFor(message, matches.member(group, start), batch);
+                left--) {
+            start = (start + 1) % size;
+        }
         for (int i = 0; i < size; i++) {
             int member = start + i < size ? start + i : start + i - size;
             if (offer(message, matches.member(group, member), skipped)) {

@@ -77,12 +77,14 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
     private final ArchiveWriter archive = new ArchiveWriter();
     private final ByteArrayOutputStream ready = new ByteArrayOutputStream();
     private final AwaitedLinks fullLinks = new AwaitedLinks();
+    private final Runnable onRoom;
     private @Nullable Subscription acks;
     private Timers.@Nullable Timer timer;
     private @Nullable Runnable watch;
     private int index;
     private long unacknowledged;
     private boolean isRead;
+    private boolean awaitsClient;
 
     SnapshotSender(
             ApiContext context,
@@ -103,6 +105,7 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
         this.entry = entry;
         this.source = source;
         this.onEnd = onEnd;
+        this.onRoom = () -> context.lane().execute(this::clientCaughtUp);
         this.target = wanted.deliverSubject().getBytes(StandardCharsets.UTF_8);
         this.chunkSize = wanted.chunkBytes();
         this.windowSize = wanted.windowBytes();
@@ -150,6 +153,15 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
         } catch (NumberFormatException e) {
             return; // only this server creates these subjects
         }
+        goOn();
+    }
+
+    private void clientCaughtUp() {
+        awaitsClient = false;
+        goOn();
+    }
+
+    private void goOn() {
         if (state() == Step.READING || state() == Step.SENDING) {
             restartTimer();
         }
@@ -164,7 +176,7 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
     }
 
     private void timedOut() {
-        if (unacknowledged > 0 && !fullLinks.isWaiting()) {
+        if (unacknowledged > 0 && !fullLinks.isWaiting() && !awaitsClient) {
             end("408 No Flow Response", "no flow response");
         } else {
             restartTimer();
@@ -195,9 +207,14 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
         }
     }
 
-    /** A full link to another server takes one chunk at a time, whose acknowledgement continues the transfer. */
+    /** A full link to another server, or a client that is behind, takes one chunk at a time, whose acknowledgement continues the transfer. */
     private boolean isWindowOpen() {
-        return unacknowledged == 0 || (unacknowledged < windowSize && !fullLinks.isWaiting());
+        return unacknowledged == 0 || (unacknowledged < windowSize && !fullLinks.isWaiting() && hasClientRoom());
+    }
+
+    private boolean hasClientRoom() {
+        awaitsClient = request.served().publisher().room(target, onRoom) <= 0;
+        return !awaitsClient;
     }
 
     private void sendAcknowledged(byte[] chunk) {

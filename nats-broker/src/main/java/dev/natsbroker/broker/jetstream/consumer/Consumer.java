@@ -84,7 +84,8 @@ public final class Consumer implements StreamListener {
         this.extensions = new ConsumerExtensions(context, advisories, pendingCount, schedule);
         StatusMessages statuses = new StatusMessages(context);
         this.group = new PriorityGroup(context, advisories, schedule);
-        this.requests = new PullRequests(context, statuses, group, pendingCount);
+        RoundRoom room = new RoundRoom(context, schedule);
+        this.requests = new PullRequests(context, statuses, group, pendingCount, room);
         this.interests = new ConsumerSubscriptions(context, ackScope);
         FlowControl flowControl = new FlowControl(context, statuses, interests);
         this.push = new PushDelivery(context, statuses, flowControl, this::pausedSourceLag, schedule);
@@ -113,6 +114,7 @@ public final class Consumer implements StreamListener {
                 push,
                 check,
                 denied,
+                room,
                 schedule,
                 ackScope);
         this.inactivity = new Inactivity(context, requests, push, () -> lifecycle.inactive(this));
@@ -310,6 +312,8 @@ public final class Consumer implements StreamListener {
             context.stream.services().lane().executeNext(round);
         } else if (end == Delivery.End.DRAINED || end == Delivery.End.NO_RECEIVER) {
             requests.drained();
+        } else if (end == Delivery.End.DECLINED) {
+            requests.declined();
         }
         context.heap.countPending();
         context.misses.confirmIfRead();

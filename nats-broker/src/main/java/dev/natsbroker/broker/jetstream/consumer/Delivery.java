@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class Delivery {
     /** Why a round has ended. */
     enum End {
-        /** There is no receiver: no pull request, no subscriber, or the consumer is paused. */
+        /** There is no receiver: no pull request, no subscriber that has room, or the consumer is paused. */
         NO_RECEIVER,
         /** There is nothing to deliver. */
         DRAINED,
+        /** There is a message, but none of the waiting pull requests takes it now. */
+        DECLINED,
         /** The {@code max_ack_pending} limit is reached. */
         STALLED,
         /** The next message is not due yet. */
@@ -52,6 +54,7 @@ final class Delivery {
     private final DeliveryWriter writer;
     private final RunDelivery runs;
     private final DeniedMessages denied;
+    private final RoundRoom room;
     private final RateLimit rateLimit = new RateLimit();
     private final ReplayDelay replayDelay;
     private final ResettableTimer replayTimer;
@@ -78,6 +81,7 @@ final class Delivery {
             PushDelivery push,
             AckCheck check,
             DeniedMessages denied,
+            RoundRoom room,
             Runnable onPaced,
             AckScope ackScope) {
         this.context = context;
@@ -91,6 +95,7 @@ final class Delivery {
         this.push = push;
         this.check = check;
         this.denied = denied;
+        this.room = room;
         this.writer = new DeliveryWriter(context, ackScope);
         this.runs = new RunDelivery(context, extensions, pendingCount, requests, writer);
         this.replayDelay = new ReplayDelay(context);
@@ -136,7 +141,7 @@ final class Delivery {
         End end = run(isPush);
         if (requests.takeHasAwaitedLink() && end != End.YIELDED) {
             awaitLink();
-            end = end == End.DRAINED ? End.PACED : end;
+            end = end == End.DRAINED || end == End.DECLINED ? End.PACED : end;
         }
         long stall = context.host.publisher().takeStallNanos();
         if (stall > 0) {
@@ -148,13 +153,14 @@ final class Delivery {
     private End run(boolean isPush) {
         pendingCount.value();
         budget = ROUND * PACKED_PER_SINGLE;
+        room.begin();
         if (!isPush && extensions.order() == null) { // with order by key, the number of messages is not known
             requests.divide(Math.min(deliverable(), budget));
         }
         PausableSender previous = context.host.publisher().sendFor(fullLinks);
         try {
             End end = null;
-            while (end == null && budget > 0) {
+            while (end == null && budget > 0 && !room.isUsedUp()) {
                 end = deliverOne(isPush && requests.isEmpty());
             }
             return end == null ? End.YIELDED : end;
@@ -175,7 +181,7 @@ final class Delivery {
 
     /** A reader that was denied a message tries the withheld ones only when there is no other, or each of its requests would try them all. */
     private @Nullable End deliverOne(boolean isPush) {
-        if (isPush ? !push.hasSpace() : requests.isEmpty()) {
+        if (isPush ? !(push.hasSpace() && room.admits(push.reader(), push.target())) : requests.isEmpty()) {
             return End.NO_RECEIVER;
         }
         if (isPush && push.reader().awaitsLink()) {
@@ -242,7 +248,7 @@ final class Delivery {
         long size = prepare();
         PullRequest request = requests.next(size, available(), nowNanos);
         if (request == null) {
-            return requests.isEmpty() ? null : End.DRAINED;
+            return requests.isEmpty() ? null : End.DECLINED;
         }
         return pull(request, size);
     }
@@ -259,6 +265,7 @@ final class Delivery {
         Outcome outcome = isPacked ? Outcome.RECEIVED : writer.send(request.reply, message);
         noteFullLinks(request);
         if (outcome == Outcome.RECEIVED) {
+            room.sent(size);
             budget -= isPacked && size <= SMALL_BYTES ? 1 : PACKED_PER_SINGLE;
             // After a gap, as a filter leaves it, the next message would mostly be read in vain.
             boolean mayLeadRun =
@@ -287,6 +294,7 @@ final class Delivery {
         int most = sizeOfFirst <= SMALL_BYTES ? budget : budget / PACKED_PER_SINGLE;
         int count = runs.deliver(request, message, most, nowNanos, epochNanos);
         if (count > 0) {
+            room.sent(runs.bytes());
             budget -= runs.bytes() / count <= SMALL_BYTES ? count : count * PACKED_PER_SINGLE;
         }
     }
@@ -312,6 +320,7 @@ final class Delivery {
             return withholdTooLarge() ? null : pause(TOO_LARGE_PAUSE_NANOS);
         }
         budget -= PACKED_PER_SINGLE;
+        room.sent(size);
         long counted = writer.size(target, message);
         delivered();
         push.sent(counted, nowNanos);

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import java.util.function.Predicate;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.PriorityPolicy;
 import dev.natsbroker.broker.json.GoJsonException;
@@ -31,6 +32,7 @@ final class PullRequests {
     private final StatusMessages statuses;
     private final PriorityGroup group;
     private final PendingCount pendingCount;
+    private final RoundRoom room;
     private final RequestRing ring;
     private final Turns turns = new Turns();
     private final RecentRequests recent = new RecentRequests();
@@ -43,12 +45,13 @@ final class PullRequests {
     private boolean stalled;
     private boolean hasAwaitedLink;
 
-    PullRequests(ConsumerContext context, StatusMessages statuses, PriorityGroup group, PendingCount pendingCount) {
+    PullRequests(ConsumerContext context, StatusMessages statuses, PriorityGroup group, PendingCount pendingCount, RoundRoom room) {
         this.context = context;
         this.ring = new RequestRing(context.heap);
         this.statuses = statuses;
         this.group = group;
         this.pendingCount = pendingCount;
+        this.room = room;
         this.alarm = new ResettableTimer(context.timers, context.clock, this::ring);
         this.lastActiveNanos = context.clock.nanoTime();
         this.lastCheckNanos = lastActiveNanos - FULL_CHECK_NANOS;
@@ -204,6 +207,9 @@ final class PullRequests {
      */
     @Nullable
     PullRequest next(long size, long available, long nowNanos) {
+        if (context.config().priorityPolicy() == PriorityPolicy.PRIORITIZED) {
+            return firstThatTakes(size, available, nowNanos);
+        }
         int passedOver = 0;
         for (PullRequest request = ring.head(); request != null; request = ring.head()) {
             if (takes(request, size, available, nowNanos)) {
@@ -214,6 +220,18 @@ final class PullRequests {
                 if (++passedOver >= ring.size()) {
                     return null;
                 }
+            }
+        }
+        return null;
+    }
+
+    /** A request that is passed over keeps its place. */
+    private @Nullable PullRequest firstThatTakes(long size, long available, long nowNanos) {
+        PullRequest following;
+        for (PullRequest request = ring.head(); request != null; request = following) {
+            following = request.next;
+            if (takes(request, size, available, nowNanos)) {
+                return request;
             }
         }
         return null;
@@ -231,6 +249,9 @@ final class PullRequests {
         }
         if (request.awaitsLink()) {
             hasAwaitedLink = true;
+            return false;
+        }
+        if (!room.admits(request, request.reply)) {
             return false;
         }
         PriorityGroup.Verdict verdict = group.verdict(request, available);
@@ -372,6 +393,13 @@ final class PullRequests {
         }
     }
 
+    /** Terminates the no-wait requests that may not have the next message, except those that only wait for their client. */
+    void declined() {
+        if (ring.oneShots() > 0) {
+            check(request -> !request.isBehind, context.clock.nanoTime());
+        }
+    }
+
     /** Sets whether delivery is stalled until an ack arrives. */
     void stalled(boolean isStalled) {
         stalled = isStalled;
@@ -381,13 +409,17 @@ final class PullRequests {
         check(false, context.clock.nanoTime());
     }
 
+    private long check(boolean drained, long nowNanos) {
+        return check(drained ? request -> true : request -> false, nowNanos);
+    }
+
     /**
      * Terminates the requests that have expired or lost their client, and sends heartbeats.
      *
-     * @param drained whether there is nothing to deliver
-     * @return how many messages the remaining requests still expect
+     * @param drained whether there is nothing to deliver to a request
+     * @return how many messages the remaining requests still expect, without those that wait for their client
      */
-    private long check(boolean drained, long nowNanos) {
+    private long check(Predicate<PullRequest> drained, long nowNanos) {
         lastCheckNanos = nowNanos;
         long asked = 0;
         PullRequest next;
@@ -395,7 +427,7 @@ final class PullRequests {
             next = request.next;
             if (request.isExpired(nowNanos)) {
                 expire(request, nowNanos);
-            } else if (request.asked.noWait && isOver(request, drained, nowNanos)) {
+            } else if (request.asked.noWait && isOver(request, drained.test(request), nowNanos)) {
                 ring.remove(request);
                 reportDenial(request);
                 statuses.send(request.reply, "404 No Messages");
@@ -403,7 +435,7 @@ final class PullRequests {
                     || !context.host.publisher().hasInterest(request.reply, 0, request.reply.length)) {
                 ring.remove(request);
             } else {
-                asked += request.messagesLeft;
+                asked += request.isBehind ? 0 : request.messagesLeft;
                 if (isHeartbeatDue(request, nowNanos)) {
                     statuses.heartbeat(
                             request.reply,

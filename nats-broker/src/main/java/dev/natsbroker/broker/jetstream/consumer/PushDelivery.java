@@ -131,7 +131,9 @@ final class PushDelivery {
         reader.forgetDenials();
         look.cancel();
         lookNanos = LOOK_MIN_NANOS;
-        isOpen();
+        if (isOpen() && reader.isBehind) {
+            onOpen.run(); // a new member of the group may have room
+        }
     }
 
     /** Ignores wildcard subscriptions and other queue groups: they are not meant for this consumer and would use up its messages. */

@@ -16,6 +16,12 @@ sealed class Reader permits PullRequest {
     @Nullable
     AwaitedLinks awaitedLinks;
 
+    /** The last round in which {@link RoundRoom} has asked for its room. */
+    long askedRound;
+
+    /** Whether its client had no room then. */
+    boolean isBehind;
+
     final boolean awaitsLink() {
         if (awaitedLinks != null && !awaitedLinks.isWaiting()) {
             awaitedLinks = null;

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Waiting pull requests in the order in which they are served. Owned by the lane. */
 final class RequestRing {
-    private static final long REQUEST_BYTES = 220;
+    private static final long REQUEST_BYTES = 232;
 
     private final ConsumerHeap heap;
     private @Nullable PullRequest head;

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.message.AwaitedLinks;
 import dev.natsbroker.broker.message.PausableSender;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,17 +32,23 @@ final class DirectGetBatch {
     private final CommitState commits;
     private final DirectReply replies;
     private final Deque<Pending> answers = new ArrayDeque<>();
+    private final Runnable onRoom;
+
+    /** Whether the next step is scheduled. If not, all responses wait for room. */
     private boolean isGoingOn;
+
+    private boolean isCheckSet;
 
     DirectGetBatch(StreamContext context, CommitState commits, DirectReply replies) {
         this.context = context;
         this.commits = commits;
         this.replies = replies;
+        this.onRoom = () -> context.services().lane().execute(this::resume);
     }
 
     /** Starts the response. Messages after {@code end} are omitted, because they may not be durable. */
     void answer(MessageGetRequest request, long end, byte[] reply) {
-        if (answers.size() == ANSWERS_MAX) {
+        if (answers.size() == ANSWERS_MAX && !endOneThatWaits()) {
             replies.status(TOO_MANY_REQUESTS, reply, 0, reply.length);
             return;
         }
@@ -54,6 +61,23 @@ final class DirectGetBatch {
         } catch (MissingMessageException e) {
             reject(reply);
         }
+        resume();
+    }
+
+    /** A client that does not read must not keep all places from the others. */
+    private boolean endOneThatWaits() {
+        for (Iterator<Pending> newestFirst = answers.descendingIterator(); newestFirst.hasNext(); ) {
+            Pending pending = newestFirst.next();
+            if (isClientBehind(pending)) {
+                newestFirst.remove();
+                replies.status(TOO_MANY_REQUESTS, pending.reply, 0, pending.reply.length);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void resume() {
         if (!isGoingOn) {
             step();
         }
@@ -72,19 +96,31 @@ final class DirectGetBatch {
         if (pending != null && !step(pending)) {
             answers.add(pending);
         }
-        if (!answers.isEmpty()) {
-            goOn(
-                    pending == null
-                            ? AwaitedLinks.CHECK_NANOS
-                            : context.host().publisher().takeStallNanos());
+        if (answers.isEmpty()) {
+            return;
+        }
+        if (pending != null) {
+            goOn(context.host().publisher().takeStallNanos());
+        } else if (!isCheckSet) {
+            isCheckSet = true;
+            context.services().lane().timers().after(AwaitedLinks.CHECK_NANOS, this::check);
         }
     }
 
-    /** Passes over the responses whose link to another server is full. */
+    private void check() {
+        isCheckSet = false;
+        resume();
+    }
+
+    private boolean isClientBehind(Pending pending) {
+        return context.host().publisher().room(pending.reply, onRoom) <= 0;
+    }
+
+    /** Passes over the responses whose client is behind, or whose link to another server is full. */
     private @Nullable Pending takeNextWithRoom() {
         for (int left = answers.size(); left > 0; left--) {
             Pending pending = answers.remove();
-            if (!pending.links.isWaiting()) {
+            if (!pending.links.isWaiting() && !isClientBehind(pending)) {
                 return pending;
             }
             answers.add(pending);
