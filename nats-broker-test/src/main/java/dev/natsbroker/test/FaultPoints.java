@@ -9,6 +9,7 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.PackWriter;
 import dev.natsbroker.broker.message.PausableSender;
 import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.message.Requester;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
 import java.util.ArrayList;
 import java.util.List;
@@ -257,6 +258,11 @@ final class FaultPoints {
         @Override
         public long room(byte[] subject, Runnable onRoom) {
             return publisher.room(subject, onRoom);
+        }
+
+        @Override
+        public @Nullable Requester requesterOf(Message request) {
+            return publisher.requesterOf(request);
         }
 
         @Override

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An isolated subject space, with its subscriptions, subject mappings and limits. Thread-safe. */
@@ -27,6 +28,7 @@ public final class Account {
     private final String name;
     private final boolean system;
     private final HeapBudget heap;
+    private final Function<String, @Nullable Account> siblings;
     private final Interest interest;
     private final AtomicInteger connections = new AtomicInteger();
     private final RemoteConnections elsewhere = new RemoteConnections();
@@ -50,15 +52,21 @@ public final class Account {
 
     /** An account that belongs to no broker. */
     public Account(String name, boolean system) {
-        this(name, system, HeapBudget.ofProcess());
+        this(name, system, HeapBudget.ofProcess(), other -> null);
     }
 
     /** An account without limits and mappings. */
-    Account(String name, boolean system, HeapBudget heap) {
+    Account(String name, boolean system, HeapBudget heap, Function<String, @Nullable Account> siblings) {
+        this.siblings = siblings;
         this.heap = heap;
         this.interest = new Interest(heap);
         this.name = name;
         this.system = system;
+    }
+
+    /** The account of the same broker with this name, or null. */
+    public @Nullable Account sibling(String otherName) {
+        return siblings.apply(otherName);
     }
 
     /** The broker's budget, which all accounts share. */

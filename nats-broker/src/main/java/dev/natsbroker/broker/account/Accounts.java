@@ -27,8 +27,8 @@ public final class Accounts {
     public Accounts(@Nullable String systemName, HeapBudget heap) {
         this.heap = heap;
         this.retired = new RetiredSubscriptions(heap);
-        defaultAccount = register(new Account(Account.DEFAULT_NAME, false, heap));
-        systemAccount = systemName == null ? null : register(new Account(systemName, true, heap));
+        defaultAccount = register(new Account(Account.DEFAULT_NAME, false, heap, byName::get));
+        systemAccount = systemName == null ? null : register(new Account(systemName, true, heap, byName::get));
     }
 
     private Account register(Account account) {
@@ -42,7 +42,7 @@ public final class Accounts {
         if (known != null) {
             return known;
         }
-        Account added = byName.computeIfAbsent(name, missing -> new Account(missing, false, heap));
+        Account added = byName.computeIfAbsent(name, missing -> new Account(missing, false, heap, byName::get));
         listeners.forEach(listener -> listener.accept(added));
         return added;
     }

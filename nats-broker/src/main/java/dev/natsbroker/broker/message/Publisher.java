@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.message;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +53,10 @@ public interface Publisher {
     boolean hasLiteralInterest(byte[] subject, byte @Nullable [] queue);
 
     /**
-     * Returns a live check of whether the requester in another account that {@code reply} represents is still subscribed. Null if it
-     * represents no requester on this server. The result is owned by the same thread.
+     * Returns the requester in another account that the reply subject of {@code request} represents. Null if there is none, or if it is
+     * unknown. The result is owned by the same thread.
      */
-    default @Nullable BooleanSupplier interestBehind(byte[] reply) {
+    default @Nullable Requester requesterOf(Message request) {
         return null;
     }
 

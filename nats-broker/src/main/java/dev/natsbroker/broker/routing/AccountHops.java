@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.routing;
 
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.OutboundMessage;
 import java.util.ArrayList;
@@ -30,6 +31,10 @@ final class AccountHops {
         /** The original reply subject, if it belongs to a fast batch. */
         @Nullable
         String batchReply;
+
+        /** The request as it was published in the first account; null for a response. */
+        @Nullable
+        Message firstRequest;
         /** The client that published the request; null for a response. */
         @Nullable
         MessageSender publisher;
@@ -66,7 +71,9 @@ final class AccountHops {
     }
 
     void end() {
-        hops.get(--depth).publisher = null; // must not keep a closed connection
+        Crossing ended = hops.get(--depth);
+        ended.publisher = null; // must not keep a closed connection
+        ended.firstRequest = null;
     }
 
     /** Lets go of past requesters. Called between two messages. */

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.PackWriter;
 import dev.natsbroker.broker.message.PausableSender;
 import dev.natsbroker.broker.message.Publisher;
-import java.util.function.BooleanSupplier;
+import dev.natsbroker.broker.message.Requester;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +53,8 @@ public record GuardedPublisher(Publisher next, ApiGuard guard) implements Publis
     }
 
     @Override
-    public @Nullable BooleanSupplier interestBehind(byte[] reply) {
-        return next.interestBehind(reply);
+    public @Nullable Requester requesterOf(Message request) {
+        return next.requesterOf(request);
     }
 
     @Override

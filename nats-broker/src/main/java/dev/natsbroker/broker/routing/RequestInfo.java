@@ -78,7 +78,7 @@ public final class RequestInfo {
         return known.header;
     }
 
-    /** Returns the header including the original reply subject, from which a stream reads the state of a fast batch. */
+    /** Returns the header including the original reply subject, from which a stream reads the state of a fast batch, and by which a consumer watches its requester. */
     HeaderEdit headerWithReply(
             @Nullable MessageSender origin, String firstAccount, @Nullable String service, String reply) {
         return SenderHeader.naming(

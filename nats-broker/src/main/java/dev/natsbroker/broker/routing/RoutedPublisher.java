@@ -9,11 +9,11 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.PackWriter;
 import dev.natsbroker.broker.message.PausableSender;
 import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.message.Requester;
 import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Matches;
 import java.nio.charset.StandardCharsets;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -93,8 +93,8 @@ public final class RoutedPublisher implements Publisher {
     }
 
     @Override
-    public @Nullable BooleanSupplier interestBehind(byte[] reply) {
-        return RequesterInterest.behind(reply, matchCache, router);
+    public @Nullable Requester requesterOf(Message request) {
+        return RequesterInterest.behind(request, matchCache, router);
     }
 
     @Override

@@ -160,7 +160,9 @@ public final class ServiceImport implements AccountBridge {
             // Not the subject that a stored message is delivered under: the importer controls that subject, and
             // JetStream would act on it.
             crossing.message.to(subject, 0, length);
-            write(request, before, expected, measurement, crossing, router.batch());
+            crossing.firstRequest = before == null || before.firstRequest == null ? request : before.firstRequest;
+            String pullReply = ImportedPulls.replyOf(crossing.firstRequest, subject, length);
+            write(request, pullReply, before, expected, measurement, crossing, router.batch());
             if (measurement != null) {
                 measurement.handedOver();
             }
@@ -180,6 +182,7 @@ public final class ServiceImport implements AccountBridge {
 
     private void write(
             Message request,
+            @Nullable String pullReply,
             AccountHops.@Nullable Crossing before,
             long expected,
             ServiceLatency.@Nullable Measurement measurement,
@@ -205,9 +208,10 @@ public final class ServiceImport implements AccountBridge {
         String batchReply =
                 before == null || before.batchReply == null ? FastBatchSubject.of(request) : before.batchReply;
         crossing.batchReply = batchReply;
-        HeaderEdit header = batchReply == null
+        String reply = batchReply == null ? pullReply : batchReply;
+        HeaderEdit header = reply == null
                 ? info.header(origin, first, service, crossing.requesters)
-                : info.headerWithReply(origin, first, service, batchReply);
+                : info.headerWithReply(origin, first, service, reply);
         header.copyBody(exporter.withoutClaimedSender(request), message);
     }
 }

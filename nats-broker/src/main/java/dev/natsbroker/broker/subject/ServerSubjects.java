@@ -9,6 +9,7 @@ public final class ServerSubjects {
     private static final byte[] BROKER = ascii("$BROKER.");
     private static final byte[] API = ascii("API.");
     private static final byte[] CONSUMER = ascii("CONSUMER.");
+    private static final byte[] NEXT = ascii("CONSUMER.MSG.NEXT.");
     private static final byte[] ACK = ascii("$JS.ACK.");
     private static final byte[] FLOW_CONTROL = ascii("$JS.FC.");
     private static final byte[] SERVICE_REPLY = ascii("_R_.");
@@ -57,6 +58,12 @@ public final class ServerSubjects {
         return endpoint >= 0
                 && startsWith(b, endpoint, off + len, CONSUMER)
                 && !startsWithAny(b, off, off + len, COMMANDS);
+    }
+
+    /** Whether it asks a pull consumer for messages. */
+    public static boolean isPull(byte[] b, int off, int len) {
+        int endpoint = len > 0 && b[off] == '$' ? endpoint(b, off, off + len) : -1;
+        return endpoint >= 0 && startsWith(b, endpoint, off + len, NEXT);
     }
 
     /** Whether it is a request to the JetStream API whose body can name a subject that the server publishes to. */

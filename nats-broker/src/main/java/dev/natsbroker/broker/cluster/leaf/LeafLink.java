@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster.leaf;
 
+import dev.natsbroker.broker.routing.ImportedPulls;
 import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.ShadowLink;
 import dev.natsbroker.broker.auth.Permissions;
@@ -434,7 +435,8 @@ final class LeafLink implements LinkedSink {
         }
         Message admitted = goesOn ? node.admit(message, peer.account()) : null;
         if (admitted != null) {
-            Message verified = peer.account().verifiesSenders() ? withSender(admitted, router) : admitted;
+            Message unnamed = peer.account().isSystem() ? admitted : ImportedPulls.withoutRequester(admitted);
+            Message verified = peer.account().verifiesSenders() ? withSender(unnamed, router) : unnamed;
             // A leaf node that wins an election leads the meta group until it has handed that to the hub.
             Message named = peer.isExtendedHub() ? ClientCluster.addTo(verified, peer.cluster()) : verified;
             router.publish(named, receivers, isMapped ? sourceOfMapped() : source, trace);

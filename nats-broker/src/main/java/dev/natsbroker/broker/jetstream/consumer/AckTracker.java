@@ -21,7 +21,8 @@ import java.util.stream.IntStream;
 final class AckTracker {
     /** Receives the pull request that may come with an acknowledgement. */
     interface NextTaker {
-        void next(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength);
+        /** The request is in the buffer of {@code message}. */
+        void next(Message message, int offset, int length);
     }
 
     private static final long[] NOTHING = {};
@@ -125,8 +126,7 @@ final class AckTracker {
         } else if (startsWith(NEXT, bytes, offset, length)) {
             acknowledge(reply.streamSequence, reply.consumerSequence, true);
             int skipped = NEXT.length;
-            requests.next(
-                    bytes, offset + skipped, length - skipped, bytes, message.replyOffset(), message.replyLength());
+            requests.next(message, offset + skipped, length - skipped);
             answer = false;
         } else if (startsWith(NAK, bytes, offset, length)) {
             nak(text(bytes, offset + NAK.length, length - NAK.length));

@@ -67,29 +67,23 @@ final class ConsumerInbound {
             statuses.reject(message.buffer(), message.replyOffset(), message.replyLength(), "412 Required Api Level");
             return;
         }
-        requestNext(
-                message.buffer(),
-                message.bodyOffset() + headers,
-                message.bodyLength() - headers,
-                message.buffer(),
-                message.replyOffset(),
-                message.replyLength());
+        requestNext(message, message.bodyOffset() + headers, message.bodyLength() - headers);
     }
 
-    private void requestNext(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength) {
-        if (!context.isOpen || replyLength == 0) {
+    private void requestNext(Message message, int offset, int length) {
+        if (!context.isOpen || !message.hasReply()) {
             return;
         }
         boolean outer = context.store.repeatableReads(true);
         try {
-            if (requests.take(bytes, offset, length, buffer, replyOffset, replyLength)) {
+            if (requests.take(message, offset, length)) {
                 schedule.run();
             } else {
                 context.progress.clientSeen(
                         context.clock.nanoTime()); // no round sees a request that is answered at once
             }
         } catch (MissingMessageException e) {
-            statuses.reject(buffer, replyOffset, replyLength, "503");
+            statuses.reject(message.buffer(), message.replyOffset(), message.replyLength(), "503");
         } finally {
             context.store.repeatableReads(outer);
         }

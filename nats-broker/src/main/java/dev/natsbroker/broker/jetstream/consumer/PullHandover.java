@@ -55,7 +55,7 @@ final class PullHandover {
         }
         OutboundMessage message = context.host.outbound().to(subject, 0, subject.length);
         message.reply(request.reply, 0, request.reply.length);
-        message.openBody(0, rest.length).put(rest, 0, rest.length).close();
+        message.body(request.importer == null ? new byte[0] : request.importer.headers(), rest);
         return context.host.requester().publish(message) > 0;
     }
 

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.message.Requester;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A MSG.NEXT request and its remaining budget. Times are from the monotonic clock. Owned by the lane. */
@@ -22,9 +22,9 @@ final class PullRequest extends Reader {
     /** The pin that its client holds, empty if none. */
     String pin;
 
-    /** Whether a client in another account still has interest; on the reply subject itself, the server always has. */
+    /** Its client if that is in another account; on the reply subject itself, a server always has interest. */
     @Nullable
-    BooleanSupplier importer;
+    Requester importer;
 
     @Nullable
     PullRequest next;
@@ -53,7 +53,11 @@ final class PullRequest extends Reader {
     }
 
     boolean hasImporterLeft() {
-        return importer != null && !importer.getAsBoolean();
+        return importer != null && importer.hasLeft();
+    }
+
+    long ageNanos(long nowNanos) {
+        return nowNanos - (expiresNanos - asked.expiresNanos);
     }
 
     boolean hasHeartbeat() {

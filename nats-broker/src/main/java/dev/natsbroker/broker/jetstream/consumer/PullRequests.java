@@ -1,14 +1,15 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
-import java.util.function.Predicate;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.PriorityPolicy;
 import dev.natsbroker.broker.json.GoJsonException;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.runtime.Durations;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,9 @@ final class PullRequests {
 
     /** A check visits all requests, so the next one waits this long for each full thousand. */
     private static final long CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** For how long the subscription of a requester in another account is expected to arrive from its server. */
+    private static final long IMPORTER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** A request that is denied this many messages ends, so the consumer skips more only for a client that asks again. */
     private static final int SKIPPED_MAX = 256;
@@ -45,7 +49,12 @@ final class PullRequests {
     private boolean stalled;
     private boolean hasAwaitedLink;
 
-    PullRequests(ConsumerContext context, StatusMessages statuses, PriorityGroup group, PendingCount pendingCount, RoundRoom room) {
+    PullRequests(
+            ConsumerContext context,
+            StatusMessages statuses,
+            PriorityGroup group,
+            PendingCount pendingCount,
+            RoundRoom room) {
         this.context = context;
         this.ring = new RequestRing(context.heap);
         this.statuses = statuses;
@@ -94,32 +103,35 @@ final class PullRequests {
     }
 
     /** Accepts a request; returns whether it is now waiting, so that a delivery may be possible. */
-    boolean take(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength) {
+    boolean take(Message message, int offset, int length) {
+        byte[] buffer = message.buffer();
         ConsumerConfig config = context.config();
         String rejection;
         if (!context.servesPullRequests()) {
             rejection = "409 Consumer is push based";
         } else {
             try {
-                NextRequest asked = NextRequest.read(bytes, offset, length);
+                NextRequest asked = NextRequest.read(buffer, offset, length);
                 long now = context.clock.nanoTime();
                 rejection = rejectionOf(asked, config, now);
                 if (rejection == null) {
-                    return add(new PullRequest(buffer, replyOffset, replyLength, asked, now), now);
+                    PullRequest request =
+                            new PullRequest(buffer, message.replyOffset(), message.replyLength(), asked, now);
+                    request.importer = context.host.publisher().requesterOf(message);
+                    return add(request, now);
                 }
             } catch (GoJsonException e) {
                 rejection = "400 Bad Request - " + e.getMessage();
             }
         }
         if (!rejection.isEmpty()) {
-            statuses.reject(buffer, replyOffset, replyLength, rejection);
+            statuses.reject(buffer, message.replyOffset(), message.replyLength(), rejection);
         }
         return false;
     }
 
     private boolean add(PullRequest request, long nowNanos) {
         recent.add(request);
-        request.importer = context.host.publisher().interestBehind(request.reply);
         if (context.config().priorityPolicy() == PriorityPolicy.PRIORITIZED) {
             ring.addByPriority(request);
         } else {
@@ -136,6 +148,18 @@ final class PullRequests {
         }
         if (request.hasHeartbeat()) {
             checkAt(request.heartbeatNanos);
+        }
+        if (request.importer != null && !request.importer.isSeen()) {
+            awaitImporter(request);
+        }
+    }
+
+    /** A subscription that comes and goes between two checks would never count as gone. */
+    private void awaitImporter(PullRequest request) {
+        long now = context.clock.nanoTime();
+        long age = request.ageNanos(now);
+        if (age < IMPORTER_WAIT_NANOS) {
+            checkAt(now + Math.max(CHECK_PAUSE_NANOS, age));
         }
     }
 
