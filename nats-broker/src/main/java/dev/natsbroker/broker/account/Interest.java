@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,9 @@ public final class Interest {
 
     /** The initial number of stripes is small, because a server may have thousands of idle accounts. */
     private static final int FIRST_STRIPES = 16;
+
+    /** So many subscriptions are counted and announced in a few milliseconds. */
+    private static final int STEP = 1024;
 
     private static final PrefixedSubjects[] PREFIXED = PrefixedSubjects.values();
 
@@ -79,6 +83,36 @@ public final class Interest {
     /** Like {@link #follow}, but does not distinguish subscriptions by their leaf node origin cluster. */
     public void followAlike(Predicate<Subscription> counted, InterestListener listener) {
         follow(counted, Grouping.NONE, listener);
+    }
+
+    /**
+     * Like {@link #followAlike}, but counts only the first of the existing subscriptions. Until the last step, the listener's counts may be too low.
+     *
+     * @return the further steps, each of which returns whether another has to follow; null if none is needed
+     */
+    public @Nullable BooleanSupplier followInSteps(Predicate<Subscription> counted, InterestListener listener) {
+        lock.lock();
+        try {
+            UncountedSubscriptions rest = new UncountedSubscriptions(index.size());
+            index.forEach(entry -> rest.add(entry.value()));
+            InterestCounts counts = new InterestCounts(counted, Grouping.NONE);
+            rest.count(counts, STEP);
+            counts.add(listener);
+            feeds.add(counts);
+            return rest.isEmpty() ? null : () -> countNext(rest, counts);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean countNext(UncountedSubscriptions rest, InterestCounts counts) {
+        lock.lock();
+        try {
+            rest.count(counts, STEP);
+            return !rest.isEmpty();
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void follow(Predicate<Subscription> counted, Grouping grouping, InterestListener listener) {

@@ -77,12 +77,15 @@ final class InterestCounts {
         } else {
             counts.put(key, count);
         }
+        if (Math.min(before, count) < 0 && Math.max(before, count) <= 0) {
+            return; // a subscription has ended before it was counted
+        }
         for (int i = 0; i < listeners.size(); i++) {
             listeners.get(i).changed(key, told(before), told(count));
         }
     }
 
     private static int told(long count) {
-        return (int) Math.min(count, TOLD_MAX);
+        return Math.clamp(count, 0, TOLD_MAX);
     }
 }

@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +29,40 @@ class InterestTest {
         byte @Nullable [] queue = key.queue();
         changes.add(text(key.subject()) + (queue == null ? "" : " " + text(queue)) + " " + count);
     };
+
+    @Test
+    void shouldEndWithExactCountsIfSubscriptionsChangeBetweenTheSteps() {
+        // given
+        Random random = new Random(1);
+        List<Subscription> present = new ArrayList<>();
+        Runnable subscribe = () -> {
+            present.add(subscription("s" + random.nextInt(3000), random.nextBoolean() ? "q" : null));
+            interest.add(present.getLast());
+        };
+        for (int i = 0; i < 5000; i++) {
+            subscribe.run();
+        }
+        Map<InterestKey, Integer> stepped = new HashMap<>();
+
+        // when
+        BooleanSupplier steps = Objects.requireNonNull(interest.followInSteps(any -> true, (key, before, count) -> {
+            assertThat(before).isEqualTo(stepped.getOrDefault(key, 0));
+            stepped.compute(key, (same, old) -> count == 0 ? null : count);
+        }));
+        do {
+            for (int i = 0; i < 300; i++) {
+                interest.remove(present.remove(random.nextInt(present.size())));
+                interest.withdraw(present.get(random.nextInt(present.size())));
+                interest.weigh(present.get(random.nextInt(present.size())), 3);
+                subscribe.run();
+            }
+        } while (steps.getAsBoolean());
+
+        // then
+        Map<InterestKey, Integer> atOnce = new HashMap<>();
+        interest.followAlike(any -> true, (key, before, count) -> atOnce.put(key, count));
+        assertThat(stepped).isEqualTo(atOnce);
+    }
 
     @Test
     void shouldShowAFollowerEveryChangeWithItsCount() {

@@ -9,13 +9,16 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.MappingTable;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,7 @@ final class LeafInterest {
     private final OutboundLink link;
     private final Predicate<Subscription> announced;
     private final List<InterestListener> listeners = new ArrayList<>();
+    private final Queue<BooleanSupplier> steps = new ArrayDeque<>(2);
     private byte @Nullable [] importGroup;
     /** The subjects of the service imports that were announced in the import group, with their counts. */
     private final Map<InterestKey, Integer> imports = new LinkedHashMap<>();
@@ -48,7 +52,7 @@ final class LeafInterest {
         this.importGroup = importGroup;
     }
 
-    /** Announces the present interest, and each change from now on. */
+    /** Announces the present interest, as far as one step reaches, and each change from now on. */
     void begin(InterestAnnouncer announcer) {
         if (importGroup == null) {
             follow(announced, announcer.listener(this::write));
@@ -61,7 +65,23 @@ final class LeafInterest {
 
     private void follow(Predicate<Subscription> selected, InterestListener listener) {
         listeners.add(listener);
-        peer.account().interest().followAlike(selected, listener);
+        BooleanSupplier rest = peer.account().interest().followInSteps(selected, listener);
+        if (rest != null) {
+            steps.add(rest);
+        }
+    }
+
+    /** Whether all interest that was present at the beginning has been announced. */
+    boolean isComplete() {
+        return steps.isEmpty();
+    }
+
+    /** Announces more of it. */
+    void step() {
+        if (!steps.element().getAsBoolean()) {
+            steps.remove();
+        }
+        link.flushAnnouncements();
     }
 
     /** The queue group of the service imports, or null. */

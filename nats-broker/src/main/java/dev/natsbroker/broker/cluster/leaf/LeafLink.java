@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.cluster.leaf;
 
-import dev.natsbroker.broker.routing.ImportedPulls;
 import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.ShadowLink;
 import dev.natsbroker.broker.auth.Permissions;
@@ -28,6 +27,7 @@ import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.refusal.RefusalCause;
+import dev.natsbroker.broker.routing.ImportedPulls;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
@@ -471,8 +471,9 @@ final class LeafLink implements LinkedSink {
 
     // ---- local interest ----
 
-    void announceTo(InterestAnnouncer announcer) {
+    LeafInterest announceTo(InterestAnnouncer announcer) {
         announced.begin(announcer);
+        return announced;
     }
 
     void updateAnnouncements() {

@@ -108,9 +108,34 @@ abstract class LeafNode extends PeerSession {
         connection.established(role, peer.info().serverId(), peer.name());
         connection.flush(); // flush the earlier lines first
         connection.send(("LS+ " + nodes.loopDetection(peer.account()) + "\r\n").getBytes(StandardCharsets.US_ASCII));
-        made.announceTo(new InterestAnnouncer(connection, made.limits()::lineMax));
-        connection.ping();
+        LeafInterest interest = made.announceTo(new InterestAnnouncer(connection, made.limits()::lineMax));
+        if (interest.isComplete()) {
+            connection.ping();
+        } else {
+            // Without the remote interest no request leaves, whose reply subject the other server might not know yet.
+            decide();
+            connection.loop().executeNext(() -> announceMore(interest));
+        }
         connection.flush();
+    }
+
+    /** A large account takes many steps, between which the event loop serves its other connections. */
+    private void announceMore(LeafInterest interest) {
+        if (isClosing()) {
+            return;
+        }
+        try {
+            interest.step();
+            if (interest.isComplete()) {
+                decided();
+                connection.ping();
+                connection.resumeDecoding();
+            } else {
+                connection.loop().executeNext(() -> announceMore(interest));
+            }
+        } catch (RuntimeException | OutOfMemoryError e) { // as in a read, or the connection would never be read again
+            connection.link().context().pipeline().fireExceptionCaught(e);
+        }
     }
 
     /** Applies a change of the configuration, of an account or of the cluster's name or id. */

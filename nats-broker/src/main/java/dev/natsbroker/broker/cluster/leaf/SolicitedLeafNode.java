@@ -97,7 +97,7 @@ final class SolicitedLeafNode extends LeafNode {
         }
         // Listeners of other types advertise addresses, too. An INFO that TLS follows may be forged, and the hub
         // repeats its addresses.
-        if (isDecoding()) {
+        if (isDecoding() || peer() != null) {
             remote.discovered(said.texts(remote.url().isWebSocket() ? "ws_connect_urls" : "leafnode_urls"));
         }
     }
