@@ -7,6 +7,7 @@ import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.Durations;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,9 @@ final class Backlog implements LinkBacklog {
 
     private static final long AMPLE_MAX_PENDING = 32L * ReadSize.BYTES_MAX;
     static final long SOFT_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private static final AtomicReferenceFieldUpdater<Backlog, @Nullable WaitingReaders> READERS =
+            AtomicReferenceFieldUpdater.newUpdater(Backlog.class, WaitingReaders.class, "readers");
 
     private final OutboundLink link;
     private final LinkOwner owner;
@@ -152,13 +156,11 @@ final class Backlog implements LinkBacklog {
         return WaitRule.roomForReader(this, stagedBytes);
     }
 
-    private synchronized WaitingReaders waitingReaders() {
-        WaitingReaders waiting = readers;
-        if (waiting == null) {
-            waiting = new WaitingReaders();
-            readers = waiting;
+    private WaitingReaders waitingReaders() {
+        if (readers == null) {
+            READERS.compareAndSet(this, null, new WaitingReaders());
         }
-        return waiting;
+        return Objects.requireNonNull(readers);
     }
 
     private void wakeReaders() {

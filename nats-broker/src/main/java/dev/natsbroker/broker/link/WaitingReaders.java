@@ -2,37 +2,35 @@ package dev.natsbroker.broker.link;
 
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/**
- * The readers of streams that wait for one client. Thread-safe: the lock is taken only while the client is behind, and nothing is called under it.
- */
+/** The readers of streams that wait for one client. Any thread may add one, and the client's event loop wakes them. */
 final class WaitingReaders {
-    private final Set<Runnable> readers = new LinkedHashSet<>();
-    private volatile boolean isEmpty = true;
+    private final Queue<Runnable> inOrder = new ConcurrentLinkedQueue<>();
+    private final Set<Runnable> known = ConcurrentHashMap.newKeySet();
 
-    synchronized void add(Runnable onRoom) {
-        readers.add(onRoom);
-        isEmpty = false;
+    void add(Runnable onRoom) {
+        if (known.add(onRoom)) {
+            inOrder.add(onRoom);
+        }
     }
 
     boolean isEmpty() {
-        return isEmpty;
+        return inOrder.isEmpty();
     }
 
     /** Readers come back in the order in which they are woken, so without the rotation the first ones would always take all the room. */
     void wake() {
-        List<Runnable> woken = take();
+        List<Runnable> woken = new ArrayList<>();
+        for (Runnable onRoom = inOrder.poll(); onRoom != null; onRoom = inOrder.poll()) {
+            known.remove(onRoom);
+            woken.add(onRoom);
+        }
         Collections.rotate(woken, -1);
         woken.forEach(Runnable::run);
-    }
-
-    private synchronized List<Runnable> take() {
-        List<Runnable> taken = new ArrayList<>(readers);
-        readers.clear();
-        isEmpty = true;
-        return taken;
     }
 }

@@ -199,6 +199,11 @@ public final class Subscription {
         return Subjects.isLiteral(subject, 0, first) && !isAllBelowFirst;
     }
 
+    /** Whether {@code message} is a consumer's, and should go to another member of the queue group if one has {@linkplain MessageSink#room room}. */
+    public boolean lacksRoomFor(Message message, DeliveryBatch batch) {
+        return message.awaitsAck() && sink.room(this, batch, null) <= 0;
+    }
+
     /** What it has added to the share of its connection. */
     public int heapBytes() {
         return heapBytes;

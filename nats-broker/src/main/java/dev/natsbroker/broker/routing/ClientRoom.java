@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.message.DeliveryBatch;
-import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Matches;
@@ -18,11 +17,6 @@ final class ClientRoom {
     static long on(byte[] subject, MatchCache matchCache, Router router, Runnable onRoom) {
         long room = find(subject, matchCache, router, null, 0);
         return room > 0 ? room : find(subject, matchCache, router, onRoom, 0);
-    }
-
-    /** Whether {@code message} is a consumer's, and should go to another member of the queue group if one has room. */
-    static boolean isLackingFor(Message message, Subscription member, DeliveryBatch batch) {
-        return message.awaitsAck() && member.sink().room(member, batch, null) <= 0;
     }
 
     private static long find(

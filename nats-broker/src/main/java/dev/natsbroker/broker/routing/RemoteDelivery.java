@@ -372,7 +372,7 @@ final class RemoteDelivery {
             if (!isCandidate(member, distance, message, source)) {
                 continue;
             }
-            if (ClientRoom.isLackingFor(message, member, batch)) {
+            if (member.lacksRoomFor(message, batch)) {
                 passedOver.add(member);
             } else if (offerMember(message, member, matches, group, source)) {
                 return true;

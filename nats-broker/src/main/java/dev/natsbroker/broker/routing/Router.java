@@ -235,9 +235,7 @@ public final class Router {
             Message message, Matches<Subscription> matches, int group, @Nullable MessageSink skipped) {
         int size = matches.groupSize(group);
         int start = size == 1 ? 0 : random.nextInt(size);
-        for (int left = size - 1;
-                left > 0 && ClientRoom.isLackingFor(message, matches.member(group, start), batch);
-                left--) {
+        for (int left = size - 1; left > 0 && matches.member(group, start).lacksRoomFor(message, batch); left--) {
             start = (start + 1) % size;
         }
         for (int i = 0; i < size; i++) {
