@@ -193,6 +193,19 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
         return inbound().takeHasAwaitedLink();
     }
 
+    /** Runs {@code step} once the loop has handled its sockets, unless the connection has closed. As in a read, a failure closes it. */
+    public final void executeNext(Runnable step) {
+        loop.executeNext(() -> {
+            try {
+                if (!isClosing()) {
+                    step.run();
+                }
+            } catch (RuntimeException | OutOfMemoryError e) {
+                link.context().pipeline().fireExceptionCaught(e);
+            }
+        });
+    }
+
     /** Continues decoding from a timer. As in a read, a failure closes this connection, and leaves the loop's other timers alone. */
     final void resumeDecodingAfter(@Nullable Runnable operation) {
         try {

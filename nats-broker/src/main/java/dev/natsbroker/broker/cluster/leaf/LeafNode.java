@@ -114,27 +114,20 @@ abstract class LeafNode extends PeerSession {
         } else {
             // Without the remote interest no request leaves, whose reply subject the other server might not know yet.
             decide();
-            connection.loop().executeNext(() -> announceMore(interest));
+            connection.executeNext(() -> announceMore(interest));
         }
         connection.flush();
     }
 
     /** A large account takes many steps, between which the event loop serves its other connections. */
     private void announceMore(LeafInterest interest) {
-        if (isClosing()) {
-            return;
-        }
-        try {
-            interest.step();
-            if (interest.isComplete()) {
-                decided();
-                connection.ping();
-                connection.resumeDecoding();
-            } else {
-                connection.loop().executeNext(() -> announceMore(interest));
-            }
-        } catch (RuntimeException | OutOfMemoryError e) { // as in a read, or the connection would never be read again
-            connection.link().context().pipeline().fireExceptionCaught(e);
+        interest.step();
+        if (interest.isComplete()) {
+            decided();
+            connection.ping();
+            connection.resumeDecoding();
+        } else {
+            connection.executeNext(() -> announceMore(interest));
         }
     }
 
