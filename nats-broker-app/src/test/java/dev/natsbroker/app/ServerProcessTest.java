@@ -40,7 +40,7 @@ class ServerProcessTest {
             String info = ChildServer.infoAt(server.awaitReady());
 
             // then
-            assertThat(info).startsWith("INFO {").contains("\"version\":\"2.15.1\"");
+            assertThat(info).startsWith("INFO {").contains("\"version\":\"2.15.4\"");
         }
     }
 
@@ -318,7 +318,7 @@ class ServerProcessTest {
             // then
             assertThat(health).contains("\"natsBroker\":{\"status\":\"UP\"}");
             assertThat(health).as("the starter's connection").doesNotContain("\"nats\":");
-            assertThat(page(base + "/varz")).contains("\"version\": \"2.15.1\"");
+            assertThat(page(base + "/varz")).contains("\"version\": \"2.15.4\"");
             assertThat(page(base + "/jsz")).contains("\"sync\": \"always\"");
             assertThat(page(base + "/actuator/prometheus"))
                     .contains("nats_broker_connections ")
@@ -367,7 +367,7 @@ class ServerProcessTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            --version          | 0 | nats-server: v2.15.1
+            --version          | 0 | nats-server: v2.15.4
             -h                 | 0 | Usage: nats-server
             --bad              | 0 | flag provided but not defined: -bad
             -p abc             | 0 | invalid value "abc" for flag -p: parse error

@@ -270,7 +270,7 @@ class JnatsTest {
     @Test
     void shouldTellWhatItIs() throws Exception {
         try (Connection connection = Brokers.connect(broker)) {
-            assertThat(connection.getServerInfo().getVersion()).isEqualTo("2.15.1");
+            assertThat(connection.getServerInfo().getVersion()).isEqualTo("2.15.4");
             assertThat(connection.getServerInfo().isHeadersSupported()).isTrue();
             assertThat(connection.getServerInfo().getServerId()).isEqualTo(broker.serverId());
             assertThat(connection.RTT()).isPositive();

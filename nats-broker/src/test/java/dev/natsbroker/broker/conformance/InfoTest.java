@@ -38,7 +38,7 @@ class InfoTest {
             assertThat(info.path("server_id").asString()).startsWith("N");
             assertThat(info.path("server_name").asString())
                     .isEqualTo(info.path("server_id").asString());
-            assertThat(info.path("version").asString()).isEqualTo("2.15.1");
+            assertThat(info.path("version").asString()).isEqualTo(TestServer.isReference() ? "2.15.1" : "2.15.4");
             assertThat(info.path("proto").asInt()).isEqualTo(1);
             assertThat(info.path("go").asString()).isNotEmpty();
             assertThat(info.path("host").asString()).isEqualTo("127.0.0.1");

@@ -216,7 +216,7 @@ class MonitoringServerTest {
             HttpResponse<String> index = broker.get("/");
 
             assertThat(index.headers().firstValue("content-type")).hasValue("text/html; charset=utf-8");
-            assertThat(index.body()).contains("2.15.1");
+            assertThat(index.body()).contains("2.15.4");
             Matcher link = Pattern.compile("href=\"\\.(/[^\"]+)\"").matcher(index.body());
             int links = 0;
             while (link.find()) {

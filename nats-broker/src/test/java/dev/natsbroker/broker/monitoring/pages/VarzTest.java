@@ -113,7 +113,7 @@ class VarzTest {
                     .isEqualTo(broker.broker().serverId());
             assertThat(varz.path("server_name").asString())
                     .isEqualTo(broker.broker().serverId());
-            assertThat(varz.path("version").asString()).isEqualTo("2.15.1");
+            assertThat(varz.path("version").asString()).isEqualTo("2.15.4");
             assertThat(varz.path("product").asString()).startsWith("natsbroker ");
             assertThat(varz.path("go").asString())
                     .isEqualTo("java" + Runtime.version().feature());
