@@ -37,7 +37,7 @@ public final class SharedDispatcher {
     }
 
     private static Dispatcher create(Connection connection) {
-        Dispatcher dispatcher = FreshDispatchers.create(connection::createDispatcher);
+        Dispatcher dispatcher = connection.createDispatcher();
         dispatcher.setPendingLimits(0, 0); // a burst on one subject must not drop the messages of others
         connection.addConnectionListener((same, event) -> forgetIfClosed(connection));
         return dispatcher;

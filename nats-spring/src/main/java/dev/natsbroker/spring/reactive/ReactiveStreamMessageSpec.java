@@ -120,7 +120,7 @@ public final class ReactiveStreamMessageSpec {
     /** Publishes the message; completes when a stream has stored it. If it fails, later messages with its key are still stored. */
     public Mono<PublishAck> publish() {
         Supplier<StreamMessageSpec> complete = message;
-        return new ListenerPublish<>(calls.inTurn(() ->
-                complete.get().onFailure(StreamMessageSpec.OnFailure.CONTINUE).publishAsync()));
+        return calls.toStream(() ->
+                complete.get().onFailure(StreamMessageSpec.OnFailure.CONTINUE).publishAsync());
     }
 }
