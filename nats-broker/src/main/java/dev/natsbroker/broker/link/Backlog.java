@@ -165,9 +165,20 @@ final class Backlog implements LinkBacklog {
 
     private void wakeReaders() {
         WaitingReaders waiting = readers;
-        if (waiting != null && !waiting.isEmpty() && WaitRule.resumesReaders(this)) {
-            waiting.wake();
+        if (waiting != null) {
+            waiting.wakeIfDue(this);
         }
+    }
+
+    /** See {@link WaitingReaders#bytesOfOthers}. */
+    long bytesOfOthers() {
+        WaitingReaders waiting = readers;
+        return waiting == null ? 0 : waiting.bytesOfOthers();
+    }
+
+    /** On the event loop. */
+    long sentBytes() {
+        return link.sentBytes();
     }
 
     /** Whether the peer is so far from its limits that the largest reads of many publishers cannot reach them. */

@@ -37,7 +37,10 @@ final class WaitRule {
     /** The pending bytes of a socket that is not blocked leave without a further flush, so nothing would end a wait for them. */
     private static long unsent(Backlog client) {
         long pending = client.pendingBytes();
-        return client.inTransitBytes() + (pending > 0 && client.isBlocked() ? pending : 0);
+        long all = client.inTransitBytes() + (pending > 0 && client.isBlocked() ? pending : 0);
+        // Readers never bring a client near max_pending.
+        return Math.max(
+                0, all - Math.min(client.bytesOfOthers(), client.maxPending() / 4 * 3 - limitForReaders(client)));
     }
 
     /** Makes the sender of {@code batch} stall or wait if it has to. Returns false if its message is to be dropped instead. */
