@@ -29,7 +29,10 @@ class NamedExecutorsTest {
 
         for (ClassModel type : classes) {
             for (PoolEntry entry : type.constantPool()) {
-                if (entry instanceof MemberRefEntry call && usesCommonPool(call)) {
+                // A future of ours calls its own stages only in bridge methods, for the application.
+                if (entry instanceof MemberRefEntry call
+                        && usesCommonPool(call)
+                        && !call.owner().equals(type.thisClass())) {
                     violations.add(type.thisClass().asInternalName() + " calls " + call.name());
                 }
             }

@@ -103,7 +103,8 @@ public final class HttpFetcher {
         // What depends on the result must not run on the loop, which serves other requests and may end now.
         return CompletableFuture.completedFuture(limit)
                 .thenComposeAsync(requests, limit.loop())
-                .whenCompleteAsync((answer, failure) -> releaseLoop());
+                .whenCompleteAsync(
+                        (answer, failure) -> releaseLoop(), Thread.ofVirtual().name("nats-http-answer")::start);
     }
 
     private CompletableFuture<HttpAnswer> follow(URI url, HttpCall.Limit limit, int redirectsLeft) {
