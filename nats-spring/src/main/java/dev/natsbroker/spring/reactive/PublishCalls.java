@@ -151,7 +151,7 @@ final class PublishCalls {
             }
         }
 
-        /** Whether the chain ends in a {@code subscribe} without a consumer of errors, and has no operator for them. */
+        /** Whether the chain ends in a {@code subscribe(…)} without a consumer of errors, and has no operator for them. */
         private static boolean dropsErrors(CoreSubscriber<?> subscriber) {
             Scannable first = Scannable.from(subscriber);
             List<Scannable> chain =
