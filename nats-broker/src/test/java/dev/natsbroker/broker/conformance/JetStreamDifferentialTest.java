@@ -40,6 +40,7 @@ class JetStreamDifferentialTest {
     private static String normalised(String answer) {
         return answer.replaceAll("\"(created|ts|time|first_ts|last_ts|last_active)\":\"2[^\"]*\"", "\"$1\":\"T\"")
                 .replaceAll("\"pause_remaining\":\\d+", "\"pause_remaining\":N")
+                .replaceAll("\"_nats\\.ver\":\"2\\.15\\.\\d+\"", "\"_nats.ver\":V")
                 .replaceAll(TYPE_ERROR, "TYPE\"")
                 .replaceAll("RESTORE\\.(\\w+)\\.\\w{22}", "RESTORE.$1.ID");
     }

@@ -15,9 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/** What a client has seen of a server, as values by path, such as {@code S/state/messages}. Times, placement and our counts of missed messages are left out. */
+/** What a client has seen of a server, as values by path, such as {@code S/state/messages}. Times, versions, placement and our counts of missed messages are left out. */
 final class Observation {
     private static final Set<String> LEFT_OUT = Set.of(
+            "_nats.ver",
             "created",
             "ts",
             "time",
