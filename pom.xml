@@ -88,11 +88,8 @@
     <!-- The artifact and version that jnats has, so that an application with both gets one copy, and its dependencies converge. -->
     <bouncycastle.version>2.73.12.1</bouncycastle.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <!--
-      PrivateMember names members of this version that are not public: read it before you raise this. 3.3.1 cannot start a replica whose
-      log ends in the middle of a change of members, and fails if it cannot write its own copy of them.
-    -->
-    <ratis.version>3.3.0</ratis.version>
+    <!-- PrivateMember names members of this version that are not public: read it before you raise this. -->
+    <ratis.version>3.3.1</ratis.version>
     <!-- The version of the Boot BOM; named here because its exclusions are ours. -->
     <reactor-netty.version>1.4.1</reactor-netty.version>
     <!-- The version of the Boot BOM; named here because that of the oldest Spring Boot has security advisories. -->

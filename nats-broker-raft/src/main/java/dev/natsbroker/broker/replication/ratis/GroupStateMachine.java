@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
@@ -14,11 +17,20 @@ final class GroupStateMachine extends BaseStateMachine {
     private static final CompletableFuture<Message> APPLIED = CompletableFuture.completedFuture(Message.EMPTY);
 
     private final Events events;
+    private final Runnable onInitialized;
     private final Runnable onLeaderReady;
 
-    GroupStateMachine(Events events, Runnable onLeaderReady) {
+    /** @param onInitialized runs during the start, after Ratis has looked for members in its own storage and before it takes a role */
+    GroupStateMachine(Events events, Runnable onInitialized, Runnable onLeaderReady) {
         this.events = events;
+        this.onInitialized = onInitialized;
         this.onLeaderReady = onLeaderReady;
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
+        super.initialize(server, group, storage);
+        onInitialized.run();
     }
 
     /** Rejects a write that was proposed in an earlier term, because Ratis's writes carry no term. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.log.Entry;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -25,6 +26,18 @@ final class LogPlug {
     /** Reports a configuration entry in the log. */
     void addConfiguration(Entry members) {
         PrivateMember.ADD_CONFIGURATION.call(state, Protos.of(members));
+    }
+
+    /**
+     * Applies a committed configuration entry: the first one of its term makes a leader ready. Ratis itself would first copy the entry to a
+     * file that nothing reads. If the disk is full, it would then shut down, or never end a shutdown that has begun.
+     */
+    void applyConfiguration(Entry members) {
+        Object role = PrivateMember.ROLE.get(division);
+        Object leader = ((AtomicReference<?>) PrivateMember.LEADER_STATE.get(role)).get();
+        if (leader != null) {
+            PrivateMember.CHECK_LEADER_READY.call(leader, Protos.of(members));
+        }
     }
 
     /** Reports that the log was truncated from {@code index} on. */

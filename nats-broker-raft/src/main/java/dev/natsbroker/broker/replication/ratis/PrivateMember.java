@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The non-public members of Ratis that are accessed by reflection. They either plug in our log, for which Ratis has no API, or work around a
- * bug that {@code RatisFaultsTest} demonstrates. All are looked up before a replica starts, so a version that lacks one fails every test.
+ * bug that {@code RatisFaultsTest} demonstrates. All are looked up when the server starts, so a version that lacks one fails there.
  */
 enum PrivateMember {
 
@@ -26,6 +26,10 @@ enum PrivateMember {
     ADD_CONFIGURATION("server.impl.ServerState", "setRaftConf", List.of(LogEntryProto.class)),
     DROP_CONFIGURATIONS("server.impl.ServerState", "truncate", List.of(long.class)),
     LOG_FLUSHED("server.impl.RaftServerImpl", "submitUpdateCommitEvent", List.of()),
+
+    // What Ratis does with a committed configuration, apart from copying it to a file.
+    LEADER_STATE("server.impl.RoleInfo", "leaderState"),
+    CHECK_LEADER_READY("server.impl.LeaderStateImpl", "checkReady", List.of(LogEntryProto.class)),
 
     // Needed only to work around its bugs.
     START_AS_PEER("server.impl.RaftServerImpl", "startAsPeer", List.of(RaftPeerRole.class)),
@@ -92,6 +96,6 @@ enum PrivateMember {
 
     private static IllegalStateException unfit(ReflectiveOperationException cause) {
         return new IllegalStateException(
-                "The Apache Ratis on the class path is incompatible (" + cause + "): use version 3.3.0", cause);
+                "The Apache Ratis on the class path is incompatible (" + cause + "): use version 3.3.1", cause);
     }
 }

@@ -81,7 +81,7 @@ final class RaftNode implements PeerRpc.Sender {
                 self,
                 groupId,
                 RatisSettings.properties(group.host.tuning(), group.membership.directory(), isFirstLeader()),
-                new GroupStateMachine(group.events, this::reviewSoon),
+                new GroupStateMachine(group.events, this::reportMembers, this::reviewSoon),
                 new PeerRpc(this));
         this.plug = new LogPlug(ratis.division());
         this.faults = new RatisFaults(ratis, plug);
@@ -118,8 +118,6 @@ final class RaftNode implements PeerRpc.Sender {
                 group.recent);
         log.open(committed, entry -> {});
         plug.install(log, scratch);
-        logIndex.members().values().forEach(plug::addConfiguration);
-        oldCopies.members(ratis.members());
         syncer.start();
         ratis.start();
         faults.voteWhileBeingAdmitted();
@@ -128,6 +126,12 @@ final class RaftNode implements PeerRpc.Sender {
                 group, tasks, ratis, oldCopies, gate, appends, followers, voter, voteRequests, candidacy, changes);
         stopListening = group.host.network().listen(group.topic, receiver);
         tasks.execute(this::tick);
+    }
+
+    /** Ratis would take members that it knows any earlier for the founders of a new group, and refuse those of an unfinished change. */
+    private void reportMembers() {
+        store.logIndex().members().values().forEach(plug::addConfiguration);
+        oldCopies.members(ratis.members());
     }
 
     void close() throws IOException {

@@ -30,7 +30,17 @@ public final class RatisConsensus implements Consensus {
 
     RatisConsensus(Host host) {
         RatisLogging.quieten();
+        requirePrivateMembers();
         this.host = host;
+    }
+
+    /** The first replica may open long after the start, on a thread whose failure is only logged. */
+    private static void requirePrivateMembers() {
+        try {
+            PrivateMember.values();
+        } catch (ExceptionInInitializerError e) {
+            throw e.getCause() instanceof IllegalStateException unfit ? unfit : new IllegalStateException(e);
+        }
     }
 
     @Override

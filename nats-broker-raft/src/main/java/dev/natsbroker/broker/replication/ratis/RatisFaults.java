@@ -12,7 +12,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Works around three bugs that keep Ratis 3.3.0 from electing a leader although a majority is running. No workaround decides a vote: Ratis
+ * Works around three bugs that keep Ratis 3.3.1 from electing a leader although a majority is running. No workaround decides a vote: Ratis
  * still compares terms and logs, and grants one vote per term. {@code RatisFaultsTest} reproduces the bugs, and fails once Ratis has fixed
  * one.
  */

@@ -72,7 +72,7 @@ final class RatisSettings {
         RaftServerConfigKeys.Read.ReadAfterWriteConsistent.setWriteIndexCacheExpiryTime(properties, TimeDuration.ZERO);
     }
 
-    /** Ratis always persists the configuration. That file has no checksum and the log holds the members, so it is never read. */
+    /** Ratis would believe a list of members that it finds here, where earlier releases let it write one. Only the log holds the members. */
     static RaftStorage emptyStorage(Path directory) throws IOException {
         RaftStorage storage = StorageImplUtils.newRaftStorage(
                 scratch(directory).toFile(),

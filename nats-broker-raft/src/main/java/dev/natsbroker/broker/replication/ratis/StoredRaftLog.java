@@ -172,7 +172,10 @@ final class StoredRaftLog extends RaftLogBase {
         return CompletableFuture.completedFuture(index);
     }
 
-    /** Ratis reads entries only to apply them. Owners read blocks by themselves, so it gets empty entries in place of other servers' writes. */
+    /**
+     * Ratis reads entries only to apply them. Owners read blocks by themselves, so it gets empty entries in place of other servers' writes, and of
+     * configurations.
+     */
     @Override
     public LogEntryProto get(long index) {
         LogEntryProto own = takeOwnWrite(index);
@@ -180,12 +183,13 @@ final class StoredRaftLog extends RaftLogBase {
             return own;
         }
         Entry members = store.logIndex().members().get(index);
-        return members != null
-                ? Protos.of(members)
-                : LogEntryProto.newBuilder()
-                        .setIndex(index)
-                        .setMetadataEntry(MetadataProto.getDefaultInstance())
-                        .build();
+        if (members != null) {
+            plug.applyConfiguration(members);
+        }
+        return LogEntryProto.newBuilder()
+                .setIndex(index)
+                .setMetadataEntry(MetadataProto.getDefaultInstance())
+                .build();
     }
 
     private @Nullable LogEntryProto takeOwnWrite(long index) {

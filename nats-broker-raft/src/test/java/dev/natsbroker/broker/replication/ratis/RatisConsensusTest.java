@@ -7,6 +7,7 @@ import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLogContract;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,8 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -150,6 +153,28 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
         group.awaitEverywhere("first", large);
         assertThat(full.hasLogged("Free some space")).isTrue();
         assertThat(full.hasLogged("cannot trust")).isFalse();
+    }
+
+    /** Ratis would write its copy of the members to the real disk, on which a link to the full device makes that write fail. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldElectALeaderAndChangeMembersWithoutSpaceForTheFilesOfRatis() throws IOException {
+        found(3);
+        group.awaitEverywhere("first");
+        for (TestMember member : group.members) {
+            Files.createSymbolicLink(
+                    group.placeOf(member).resolve("ratis/current/raft-meta.conf.tmp"), Path.of("/dev/full"));
+        }
+
+        group.isolate(group.leader().name);
+        group.commit("second");
+        group.heal();
+        group.members.forEach(member -> member.log.members(Set.of("s0", "s1"), Set.of("s2")));
+        group.await("the removal", () -> !group.member(0).log.status().voters().contains("s2"));
+        group.commit("last");
+
+        group.awaitBlocks(group.member(0), "first", "second", "last");
+        assertThat(group.members).noneMatch(member -> member.hasLogged("continues without this server"));
     }
 
     @Test
@@ -339,15 +364,24 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
         // The leader keeps a majority of the old members, and gets none of the new ones.
         group.isolate(other.name);
         long before = leader.log.status().stored().last().index();
+        AtomicBoolean isDurable = new AtomicBoolean();
+        group.network.overhear(removed.name, message -> isDurable.compareAndSet(false, confirms(message, before + 1)));
         leader.log.members(Set.of(leader.name, other.name), Set.of(removed.name));
-        group.await(
-                "the removal's first entry",
-                () -> removed.log.status().stored().last().index() > before);
+        group.await("the removal's first entry on disk", isDurable::get);
         removed.log.close();
 
         group.reopen(removed);
 
         assertThat(removed.log.status().stored().last().index()).isGreaterThan(before);
+    }
+
+    private static boolean confirms(byte[] message, long index) {
+        Packet packet = Packet.read(message);
+        if (packet.kind() != Packet.Kind.APPENDED) {
+            return false;
+        }
+        AppendReply reply = AppendReply.read(packet.body());
+        return reply.fits() && reply.index() >= index;
     }
 
     @Test

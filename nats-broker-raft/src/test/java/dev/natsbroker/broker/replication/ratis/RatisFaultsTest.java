@@ -118,6 +118,8 @@ class RatisFaultsTest implements PeerRpc.Sender {
                         "ServerState.setRaftConf",
                         "ServerState.truncate",
                         "RaftServerImpl.submitUpdateCommitEvent",
+                        "RoleInfo.leaderState",
+                        "LeaderStateImpl.checkReady",
                         "RaftServerImpl.startAsPeer",
                         "RaftServerImpl.role",
                         "RoleInfo.followerState",
