@@ -60,7 +60,7 @@ final class TlsContexts {
     /** Creates server contexts of BoringSSL that require client certificates. They share no sessions, and the caller releases them. */
     static Supplier<SslContext> nativeVerifyingServers(TlsOptions options, TlsCredentials credentials) {
         TrustManagerFactory trust = trustOf(options, credentials);
-        KeyExchangeGroups groups = KeyExchangeGroups.of(options.curvePreferences(), credentials.certificates());
+        KeyExchangeGroups groups = KeyExchangeGroups.of(options.curvePreferences());
         return () -> build(
                 SslContextBuilder.forServer(new TlsKeyManager(credentials.pairs()))
                         .sslProvider(SslProvider.OPENSSL_REFCNT)

@@ -76,11 +76,4 @@ record TlsCredentials(List<TlsKeyPair> pairs, List<X509Certificate> authorities)
         }
         return authorities;
     }
-
-    /** All loaded certificates. */
-    List<X509Certificate> certificates() {
-        List<X509Certificate> all = new ArrayList<>(authorities);
-        pairs.forEach(pair -> all.addAll(pair.chain()));
-        return all;
-    }
 }

@@ -67,7 +67,7 @@ public final class TlsSetup {
         boolean staples = Stapling.isUsed(credentials, options.stapling());
         this.handshakes = staples ? Stapling.handshakes() : ImmediateExecutor.INSTANCE;
         this.timeout = staples ? Stapling.handshakeTimeout(options.timeout()) : options.timeout();
-        this.groups = KeyExchangeGroups.of(options.curvePreferences(), credentials.certificates());
+        this.groups = KeyExchangeGroups.of(options.curvePreferences());
         boolean verifies = options.verify() || options.verifyAndMap() || options.verifyOptional();
         this.provider = TlsProvider.of(options, credentials);
         this.nativePeers = isForPeers ? NativePeerTls.of(options, credentials, log) : null;

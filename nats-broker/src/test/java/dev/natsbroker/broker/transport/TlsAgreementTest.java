@@ -368,8 +368,7 @@ class TlsAgreementTest {
                 TlsFiles.server("server-rsa").curvePreferences(List.of(configured.split(" "))),
                 parameters -> {
                     parameters.setProtocols(new String[] {version});
-                    Objects.requireNonNull(KeyExchangeGroups.of(
-                                    List.of(offered.split(" ")), List.of(TlsFiles.certificate("ca"))))
+                    Objects.requireNonNull(KeyExchangeGroups.of(List.of(offered.split(" "))))
                             .applyTo(parameters);
                 },
                 agreed);

@@ -179,7 +179,7 @@ class TlsSetupTest {
 
     @Test
     void shouldSayThatHybridKeyExchangeAloneIsNotEnough() {
-        assertThatThrownBy(() -> KeyExchangeGroups.of(List.of("X25519MLKEM768"), List.of()))
+        assertThatThrownBy(() -> KeyExchangeGroups.of(List.of("X25519MLKEM768")))
                 .hasMessageContaining("add X25519, CurveP256, CurveP384 or CurveP521");
     }
 
