@@ -3,7 +3,6 @@ package dev.natsbroker.broker.config.conf;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -58,27 +57,25 @@ final class ConfigDigest {
     }
 
     private static void append(StringBuilder json, ConfigValue value) {
-        Object data = value.data();
-        if (data instanceof String text) {
-            appendString(json, text);
-        } else if (data instanceof Double number) {
-            json.append(GoFormat.jsonNumber(number));
-        } else if (data instanceof Instant instant) {
-            json.append('"').append(instant).append('"');
-        } else if (data instanceof List) {
-            json.append('[');
-            String separator = "";
-            for (ConfigValue element : value.array()) {
-                json.append(separator);
-                append(json, element);
-                separator = ",";
-            }
-            json.append(']');
-        } else if (data instanceof Map) {
-            appendMap(json, value.map());
-        } else {
-            json.append(data);
+        switch (value.typed()) {
+            case ConfigData.Text text -> appendString(json, text.value());
+            case ConfigData.Bool _, ConfigData.Whole _ -> json.append(value.data());
+            case ConfigData.Decimal number -> json.append(GoFormat.jsonNumber(number.value()));
+            case ConfigData.Date date -> json.append('"').append(date.value()).append('"');
+            case ConfigData.Array array -> appendArray(json, array.value());
+            case ConfigData.Block block -> appendMap(json, block.value());
         }
+    }
+
+    private static void appendArray(StringBuilder json, List<ConfigValue> elements) {
+        json.append('[');
+        String separator = "";
+        for (ConfigValue element : elements) {
+            json.append(separator);
+            append(json, element);
+            separator = ",";
+        }
+        json.append(']');
     }
 
     private static void appendString(StringBuilder json, String text) {

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.config.conf;
 
-import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,13 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A value of a configuration file with its position.
  *
- * <p>Its data is a {@link String}, {@link Boolean}, {@link Long}, {@link Double}, {@link Instant}, a list of values or a map of values by key.
- * It is immutable except for two flags, which are set during parsing, so it is confined to the parsing thread.
+ * <p>It is immutable except for two flags, which are set during parsing, so it is confined to the parsing thread.
  */
 public final class ConfigValue {
     private static final Pattern INTEGER = Pattern.compile("(?i)-?[0-9]+([kmgtpe]i?b?)?");
 
-    private final Object data;
+    private final ConfigData data;
     private final ConfigPosition position;
     /** The key under which it is stored; null in an array. */
     private final @Nullable String key;
@@ -30,7 +28,7 @@ public final class ConfigValue {
     private boolean isBehindSecret;
 
     /** Creates a scalar value. */
-    ConfigValue(Object data, ConfigPosition position) {
+    ConfigValue(ConfigData data, ConfigPosition position) {
         this(data, position, null, 0, 1);
     }
 
@@ -45,29 +43,33 @@ public final class ConfigValue {
             Map<String, ConfigValue> fields = new LinkedHashMap<>();
             map.forEach((key, field) ->
                     fields.put(key.toString(), of(field, position).at(key.toString(), position)));
-            return container(fields, fields.values(), position);
+            return container(new ConfigData.Block(fields), fields.values(), position);
         }
         if (plain instanceof List<?> list) {
             List<ConfigValue> elements =
                     list.stream().map(element -> of(element, position)).toList();
-            return container(elements, elements, position);
+            return container(new ConfigData.Array(elements), elements, position);
         }
-        return new ConfigValue(plain, position);
+        if (plain instanceof Boolean truth) {
+            return new ConfigValue(new ConfigData.Bool(truth), position);
+        }
+        return new ConfigValue(
+                plain instanceof Long number ? new ConfigData.Whole(number) : new ConfigData.Text((String) plain),
+                position);
     }
 
     /** A map or an array, which holds {@code children}. */
-    static ConfigValue container(Object data, Collection<?> children, ConfigPosition position) {
+    static ConfigValue container(ConfigData data, Collection<ConfigValue> children, ConfigPosition position) {
         int deepest = 0;
         long size = 1;
-        for (Object each : children.toArray()) {
-            ConfigValue child = (ConfigValue) each;
+        for (ConfigValue child : children) {
             deepest = Math.max(deepest, child.depth);
             size += child.size;
         }
         return new ConfigValue(data, position, null, deepest + 1, size);
     }
 
-    private ConfigValue(Object data, ConfigPosition position, @Nullable String key, int depth, long size) {
+    private ConfigValue(ConfigData data, ConfigPosition position, @Nullable String key, int depth, long size) {
         this.data = data;
         this.position = position;
         this.key = key;
@@ -127,36 +129,38 @@ public final class ConfigValue {
         return size;
     }
 
+    ConfigData typed() {
+        return data;
+    }
+
     /** The plain data. */
     public Object data() {
-        return data;
+        return data.value();
     }
 
     /** The string, or null for another type. */
     public @Nullable String stringOrNull() {
-        return data instanceof String text ? text : null;
+        return data instanceof ConfigData.Text(String text) ? text : null;
     }
 
     /** The number, or null for another type. */
     public @Nullable Long integerOrNull() {
-        return data instanceof Long number ? number : null;
+        return data instanceof ConfigData.Whole(Long number) ? number : null;
     }
 
     /** The boolean, or null for another type. */
     public @Nullable Boolean booleanOrNull() {
-        return data instanceof Boolean truth ? truth : null;
+        return data instanceof ConfigData.Bool(Boolean truth) ? truth : null;
     }
 
     /** The entries by key in the order of the file, or null for another type. */
-    @SuppressWarnings("unchecked")
     public @Nullable Map<String, ConfigValue> mapOrNull() {
-        return data instanceof Map ? (Map<String, ConfigValue>) data : null;
+        return data instanceof ConfigData.Block block ? block.value() : null;
     }
 
     /** The elements, or null for another type. */
-    @SuppressWarnings("unchecked")
     public @Nullable List<ConfigValue> arrayOrNull() {
-        return data instanceof List ? (List<ConfigValue>) data : null;
+        return data instanceof ConfigData.Array array ? array.value() : null;
     }
 
     /** Returns a warning if this string, used as a user name or secret, contains confusable or invisible characters; otherwise null. */
@@ -174,9 +178,12 @@ public final class ConfigValue {
 
     /** The number; throws {@link ConfigException} for another type. */
     public long integer() {
-        boolean isQuoted = data instanceof String text && INTEGER.matcher(text).matches();
+        boolean isQuoted = data instanceof ConfigData.Text(String text)
+                && INTEGER.matcher(text).matches();
         return required(
-                integerOrNull(), "an integer", isQuoted ? "write " + data + " without quotes" : "write a whole number");
+                integerOrNull(),
+                "an integer",
+                isQuoted ? "write " + data() + " without quotes" : "write a whole number");
     }
 
     /** The boolean; throws {@link ConfigException} for another type. */
@@ -201,22 +208,15 @@ public final class ConfigValue {
 
     /** The name of the type in error messages, with its article. */
     public String typeName() {
-        if (data instanceof String) {
-            return "a string";
-        }
-        if (data instanceof Boolean) {
-            return "a boolean";
-        }
-        if (data instanceof Long) {
-            return "an integer";
-        }
-        if (data instanceof Double) {
-            return "a decimal number";
-        }
-        if (data instanceof Instant) {
-            return "a date";
-        }
-        return data instanceof List ? "an array" : "a map";
+        return switch (data) {
+            case ConfigData.Text _ -> "a string";
+            case ConfigData.Bool _ -> "a boolean";
+            case ConfigData.Whole _ -> "an integer";
+            case ConfigData.Decimal _ -> "a decimal number";
+            case ConfigData.Date _ -> "a date";
+            case ConfigData.Array _ -> "an array";
+            case ConfigData.Block _ -> "a map";
+        };
     }
 
     /** A value that is meant as a string may be a secret, so the advice for it must not show it. */
@@ -230,6 +230,6 @@ public final class ConfigValue {
 
     @Override
     public String toString() {
-        return data + " (" + position + ")";
+        return data() + " (" + position + ")";
     }
 }

@@ -82,21 +82,20 @@ final class TreeBuilder {
     }
 
     void text(Item item) {
-        add(item.text(), item);
+        add(new ConfigData.Text(item.text()), item);
     }
 
     void bool(Item item) {
-        add(
-                switch (item.text().toLowerCase(Locale.ROOT)) {
-                    case "true", "yes", "on" -> Boolean.TRUE;
-                    default -> Boolean.FALSE;
-                },
-                item);
+        boolean truth = switch (item.text().toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on" -> true;
+            default -> false;
+        };
+        add(new ConfigData.Bool(truth), item);
     }
 
     void integer(Item item) {
         try {
-            add(Numbers.integer(item.text()), item);
+            add(new ConfigData.Whole(Numbers.integer(item.text())), item);
         } catch (NumberFormatException e) {
             throw unreadable(e);
         }
@@ -104,7 +103,7 @@ final class TreeBuilder {
 
     void decimal(Item item) {
         try {
-            add(Numbers.decimal(item.text()), item);
+            add(new ConfigData.Decimal(Numbers.decimal(item.text())), item);
         } catch (NumberFormatException e) {
             throw unreadable(e);
         }
@@ -112,7 +111,7 @@ final class TreeBuilder {
 
     void date(Item item) {
         try {
-            add(Numbers.date(item.text()), item);
+            add(new ConfigData.Date(Numbers.date(item.text())), item);
         } catch (NumberFormatException e) {
             throw unreadable(e);
         }
@@ -126,7 +125,7 @@ final class TreeBuilder {
     void variable(Item item) {
         String name = item.text();
         if (name.startsWith(BCRYPT_PREFIX)) {
-            add("$" + name, item);
+            add(new ConfigData.Text("$" + name), item);
             return;
         }
         ConfigValue value = lookUp(item);
@@ -173,9 +172,10 @@ final class TreeBuilder {
         containers.push(new ArrayList<ConfigValue>());
     }
 
+    @SuppressWarnings("unchecked")
     void arrayEnd(Item item) {
-        List<?> array = (List<?>) containers.pop();
-        add(ConfigValue.container(Collections.unmodifiableList(array), array, position(item)));
+        var array = (List<ConfigValue>) containers.pop();
+        add(ConfigValue.container(new ConfigData.Array(Collections.unmodifiableList(array)), array, position(item)));
     }
 
     void mapStart() {
@@ -183,9 +183,11 @@ final class TreeBuilder {
         containers.push(new LinkedHashMap<String, ConfigValue>());
     }
 
+    @SuppressWarnings("unchecked")
     void mapEnd(Item item) {
-        Map<?, ?> map = (Map<?, ?>) containers.pop();
-        add(ConfigValue.container(Collections.unmodifiableMap(map), map.values(), position(item)));
+        var map = (Map<String, ConfigValue>) containers.pop();
+        add(ConfigValue.container(
+                new ConfigData.Block(Collections.unmodifiableMap(map)), map.values(), position(item)));
     }
 
     void comment() {
@@ -204,7 +206,7 @@ final class TreeBuilder {
         return new ConfigPosition(file, item.line(), item.column());
     }
 
-    private void add(Object data, Item item) {
+    private void add(ConfigData data, Item item) {
         if (SecretTexts.isKeyOfSecret(currentKey()) || behindSecrets.contains(keys.peek())) {
             lastSecret = item;
         }
