@@ -148,11 +148,13 @@ public final class Authentication {
     private void decided(AuthResult result) {
         attempt = null;
         awaited = null;
-        if (result instanceof AuthResult.Rejected rejected) {
-            reject(rejected);
-            return;
+        switch (result) {
+            case AuthResult.Rejected rejected -> reject(rejected);
+            case AuthResult.Accepted accepted -> accept(accepted.identity());
         }
-        UserIdentity user = ((AuthResult.Accepted) result).identity();
+    }
+
+    private void accept(UserIdentity user) {
         // Before the comparison: a concurrent change of an account either finds this peer, or is noticed here.
         dependOn(inForce.get().accountsOf(peer, user));
         if (lastAsked != inForce.get().version()) {

@@ -72,12 +72,18 @@ public final class ClaimedUser {
     }
 
     private CompletionStage<Boolean> proves(LoginProof required, LoginChecks checks, LoginAttempt attempt) {
-        if (required instanceof LoginProof.Signature signature) {
-            return CompletableFuture.supplyAsync(
-                    () -> credentials.isSignedBy(signature.nkey()), checks.signaturesOf(account(), attempt));
-        }
+        return switch (required) {
+            case LoginProof.Signature signature ->
+                CompletableFuture.supplyAsync(
+                        () -> credentials.isSignedBy(signature.nkey()), checks.signaturesOf(account(), attempt));
+            case LoginProof.None _ -> matchesSecret(true, checks, attempt);
+            case LoginProof.Secret _, LoginProof.Jwt _, LoginProof.Callout _ -> matchesSecret(false, checks, attempt);
+        };
+    }
+
+    private CompletionStage<Boolean> matchesSecret(boolean withoutSecret, LoginChecks checks, LoginAttempt attempt) {
         return secret == null
-                ? CompletableFuture.completedFuture(required instanceof LoginProof.None)
+                ? CompletableFuture.completedFuture(withoutSecret)
                 : checks.passwords()
                         .matches(
                                 secret, offered, account(), credentials.client().address(), attempt);

@@ -215,11 +215,14 @@ public final class ConnectionAdmission {
 
     /** Subscriptions cannot move to another account, so the peer must authenticate again. */
     private static AuthResult inSameAccount(UserIdentity known, AuthResult result) {
-        if (result instanceof AuthResult.Rejected rejected) {
-            return rejected.callout() == null ? ended(known, rejected.rejection()) : rejected;
-        }
-        String account = ((AuthResult.Accepted) result).identity().accountName();
-        return account.equals(known.accountName()) ? result : ended(known, Rejection.CREDENTIALS);
+        return switch (result) {
+            case AuthResult.Rejected rejected ->
+                rejected.callout() == null ? ended(known, rejected.rejection()) : rejected;
+            case AuthResult.Accepted accepted ->
+                accepted.identity().accountName().equals(known.accountName())
+                        ? accepted
+                        : ended(known, Rejection.CREDENTIALS);
+        };
     }
 
     private static AuthResult ended(UserIdentity known, Rejection rejection) {

@@ -217,9 +217,11 @@ public final class TokenAuthenticator implements Authenticator {
 
     private AuthResult recheck(Credentials credentials, UserIdentity known) {
         LoginProof proof = known.proof();
-        String text = proof instanceof LoginProof.Jwt jwt
-                ? jwt.text()
-                : proof instanceof LoginProof.Callout callout ? callout.jwt() : null;
+        String text = switch (proof) {
+            case LoginProof.Jwt jwt -> jwt.text();
+            case LoginProof.Callout callout -> callout.jwt();
+            case LoginProof.None _, LoginProof.Secret _, LoginProof.Signature _ -> null;
+        };
         if (text == null) {
             return new AuthResult.Rejected("authentication error - no user JWT");
         }

@@ -89,18 +89,19 @@ final class Operations {
     }
 
     private static void describe(ListenerOperation.Source source, ObjectNode operation) {
-        if (source instanceof FromSubscription subscription) {
-            bind(subscription.queue(), operation);
-        } else if (source instanceof FromService service) {
-            bind(service.queue(), operation);
-            describe(service, operation);
-        } else if (source instanceof FromStream stream) {
-            ObjectNode consumer = operation.putObject("x-nats-consumer").put("stream", stream.stream());
-            putIfPresent(consumer, "name", stream.consumer());
-            putIfPresent(consumer, "orderBy", stream.orderBy());
-            putIfPresent(consumer, "deadLetter", stream.deadLetter());
-        } else if (source instanceof FromBucket bucket) {
-            operation.put("x-nats-bucket", bucket.bucket());
+        switch (source) {
+            case FromSubscription subscription -> bind(subscription.queue(), operation);
+            case FromService service -> {
+                bind(service.queue(), operation);
+                describe(service, operation);
+            }
+            case FromStream stream -> {
+                ObjectNode consumer = operation.putObject("x-nats-consumer").put("stream", stream.stream());
+                putIfPresent(consumer, "name", stream.consumer());
+                putIfPresent(consumer, "orderBy", stream.orderBy());
+                putIfPresent(consumer, "deadLetter", stream.deadLetter());
+            }
+            case FromBucket bucket -> operation.put("x-nats-bucket", bucket.bucket());
         }
     }
 

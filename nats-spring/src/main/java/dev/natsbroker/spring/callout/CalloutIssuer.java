@@ -121,10 +121,9 @@ public final class CalloutIssuer {
     /** Creates the signed response to a request. */
     String answer(AuthRequest request, AuthDecision decision) {
         Map<String, JsonValue> nats = new LinkedHashMap<>();
-        if (decision instanceof AuthorizedUser user) {
-            nats.put("jwt", new JsonValue(token(request, user)));
-        } else if (decision instanceof AuthDecision.Refusal refusal) {
-            nats.put("error", new JsonValue(refusal.reason()));
+        switch (decision) {
+            case AuthorizedUser user -> nats.put("jwt", new JsonValue(token(request, user)));
+            case AuthDecision.Refusal refusal -> nats.put("error", new JsonValue(refusal.reason()));
         }
         Map<String, JsonValue> claims = claims(request.userKey());
         claims.put("aud", new JsonValue(request.server().id()));

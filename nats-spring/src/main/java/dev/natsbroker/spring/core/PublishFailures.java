@@ -26,13 +26,16 @@ public final class PublishFailures {
 
     /** Returns the acknowledgement, or throws to a caller who thereby learns of the failure. */
     public static PublishAck ackOf(PublishOutcome outcome, StreamMessage message, Producer producer) {
-        if (outcome instanceof PublishOutcome.Stored stored) {
-            return stored.ack();
-        }
-        if (outcome instanceof PublishFailure failure && failure.pause() != null) {
-            failure.pause().seen();
-        }
-        throw exceptionOf(outcome, message, producer);
+        return switch (outcome) {
+            case PublishOutcome.Stored stored -> stored.ack();
+            case PublishOutcome.Staged staged -> throw exceptionOf(staged, message, producer);
+            case PublishFailure failure -> {
+                if (failure.pause() != null) {
+                    failure.pause().seen();
+                }
+                throw exceptionOf(failure, message, producer);
+            }
+        };
     }
 
     static RuntimeException exceptionOf(PublishOutcome outcome, StreamMessage message, Producer producer) {
@@ -40,10 +43,17 @@ public final class PublishFailures {
         String partitioned = producer.partitions().routes().streamNameOf(subject);
         String what = "Message to '" + subject + "'"
                 + (partitioned == null ? "" : " (sent as '" + partitioned + ".<partition>." + subject + "')");
-        if (!(outcome instanceof PublishFailure failure)) {
-            return new JetStreamException(
-                    what + " is not stored before its batch is committed; use atomicBatch()", 0, null);
-        }
+        return switch (outcome) {
+            case PublishFailure failure -> exceptionOf(failure, what, message, producer);
+            case PublishOutcome.Staged _, PublishOutcome.Stored _ ->
+                new JetStreamException(
+                        what + " is not stored before its batch is committed; use atomicBatch()", 0, null);
+        };
+    }
+
+    private static RuntimeException exceptionOf(
+            PublishFailure failure, String what, StreamMessage message, Producer producer) {
+        String subject = message.subject();
         Exception detail = failure.detail();
         Duration timeout = message.timeouts().total();
         boolean isOutcomeUnknown = failure.verdict() == Verdict.UNKNOWN;

@@ -108,18 +108,15 @@ final class RelayLoop implements Runnable {
         outcomes.write();
         long polledAt = clock.nanoTime();
         Poll poll = poller.poll(own);
-        Planner.Plan plan = planner.plan(poll);
-        if (plan instanceof Planner.SendAll all) {
-            return sendAll(all.mayOverlap());
-        }
-        if (lease.isHeld()) { // since a failure
-            return sendAll(false);
-        }
-        if (plan instanceof Planner.SendOwn send) {
-            return !send.rows().isEmpty() && sendOwn(send.rows(), polledAt);
-        }
-        leaveToHolder();
-        return false;
+        return switch (planner.plan(poll)) {
+            case Planner.SendAll all -> sendAll(all.mayOverlap());
+            case Planner.SendOwn _, Planner.Leave _ when lease.isHeld() -> sendAll(false); // since a failure
+            case Planner.SendOwn send -> !send.rows().isEmpty() && sendOwn(send.rows(), polledAt);
+            case Planner.Leave _ -> {
+                leaveToHolder();
+                yield false;
+            }
+        };
     }
 
     /** The rows count as current for as long as they would under the lease. */

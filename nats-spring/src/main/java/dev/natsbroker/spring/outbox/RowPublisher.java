@@ -67,19 +67,17 @@ final class RowPublisher {
     }
 
     private static Outcome outcomeOf(OutboxRow row, PublishOutcome result) {
-        if (result instanceof PublishOutcome.Stored) {
-            return new Outcome.Stored(row.id());
-        }
-        if (!(result instanceof PublishFailure failure)) {
-            return new Outcome.Rejected(
-                    row.id(), row.subject(), "it has the headers of an atomic batch, which an outbox cannot send");
-        }
-        if (failure.cause() == Cause.BEHIND_FAILURE) {
-            return new Outcome.Skipped(row.id());
-        }
-        return failure.verdict() == Verdict.REFUSED
-                ? new Outcome.Rejected(row.id(), row.subject(), failure.why())
-                : new Outcome.Failed(row.id(), row.subject(), failure.why(), delayAfter(row.attempts()));
+        return switch (result) {
+            case PublishOutcome.Stored _ -> new Outcome.Stored(row.id());
+            case PublishOutcome.Staged _ ->
+                new Outcome.Rejected(
+                        row.id(), row.subject(), "it has the headers of an atomic batch, which an outbox cannot send");
+            case PublishFailure failure when failure.cause() == Cause.BEHIND_FAILURE -> new Outcome.Skipped(row.id());
+            case PublishFailure failure
+            when failure.verdict() == Verdict.REFUSED -> new Outcome.Rejected(row.id(), row.subject(), failure.why());
+            case PublishFailure failure ->
+                new Outcome.Failed(row.id(), row.subject(), failure.why(), delayAfter(row.attempts()));
+        };
     }
 
     private static Duration delayAfter(int earlierAttempts) {

@@ -80,20 +80,19 @@ public final class MigrationTarget {
     }
 
     private CompletableFuture<Boolean> apply(@Nullable MigrationStep step) {
-        if (step instanceof MigrationStep.Remove removal) {
-            return remove(removal);
-        } else if (step instanceof MigrationStep.Begin begin) {
-            StreamNote.of(store)
-                    .withOriginal(GoJson.text(GoTime.parse(begin.created())))
-                    .saveIn(store);
-        } else if (step instanceof MigrationStep.Append range) {
-            append(range);
-        } else if (step instanceof MigrationStep.SetConsumers set) {
-            replaceConsumers(set.consumers());
-        } else if (step instanceof MigrationStep.SetSources set) {
-            savePositions(StreamConfig.fromJson(bytes(set.config())).sources(), set.positions());
-        } else {
-            throw rejection("invalid step: null");
+        switch (step) {
+            case null -> throw rejection("invalid step: null");
+            case MigrationStep.Remove removal -> {
+                return remove(removal);
+            }
+            case MigrationStep.Begin begin ->
+                StreamNote.of(store)
+                        .withOriginal(GoJson.text(GoTime.parse(begin.created())))
+                        .saveIn(store);
+            case MigrationStep.Append range -> append(range);
+            case MigrationStep.SetConsumers set -> replaceConsumers(set.consumers());
+            case MigrationStep.SetSources set ->
+                savePositions(StreamConfig.fromJson(bytes(set.config())).sources(), set.positions());
         }
         return CompletableFuture.completedFuture(true);
     }

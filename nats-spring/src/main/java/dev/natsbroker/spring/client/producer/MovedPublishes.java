@@ -166,13 +166,14 @@ final class MovedPublishes {
         if (held == null || !ledger.isPending(held.publish) || !reply.runs().isEmpty()) {
             return false;
         }
-        if (reply.outcome() instanceof PublishOutcome.Stored stored) {
-            ledger.end(
-                    held.publish,
-                    held.publish.hasIdOfProducer() ? new PublishOutcome.Stored(reply.ackAsOriginal()) : stored,
-                    now);
-        } else if (reply.outcome() instanceof PublishFailure refusal) {
-            refused(held, refusal, now);
+        switch (reply.outcome()) {
+            case PublishOutcome.Stored stored ->
+                ledger.end(
+                        held.publish,
+                        held.publish.hasIdOfProducer() ? new PublishOutcome.Stored(reply.ackAsOriginal()) : stored,
+                        now);
+            case PublishFailure refusal -> refused(held, refusal, now);
+            case PublishOutcome.Staged _ -> {} // a probe is in no batch
         }
         advance(now);
         return true;

@@ -39,17 +39,21 @@ public final class PublishCounts {
     }
 
     void ended(PendingPublish publish, PublishOutcome outcome, NatsScheduler scheduler) {
-        if (outcome instanceof PublishOutcome.Stored stored) {
-            if (stored.ack().isDuplicate() && !publish.message().isRepeat() && !publish.isEarlierOutcomeUnknown()) {
-                duplicates.incrementAndGet();
-                ofDuplicates.warn(() -> describe(publish.message(), stored.ack()), scheduler);
+        switch (outcome) {
+            case PublishOutcome.Stored stored -> {
+                if (stored.ack().isDuplicate() && !publish.message().isRepeat() && !publish.isEarlierOutcomeUnknown()) {
+                    duplicates.incrementAndGet();
+                    ofDuplicates.warn(() -> describe(publish.message(), stored.ack()), scheduler);
+                }
             }
-        } else if (outcome instanceof PublishFailure failure) {
-            failures.incrementAndGet();
-            if (publish.call().continuations()
-                    != null) { // a caller that waits for the outcome reports it in its own way
-                ofFailures.warn(() -> describe(publish.message(), failure), scheduler);
+            case PublishFailure failure -> {
+                failures.incrementAndGet();
+                // A caller that waits for the outcome reports it in its own way.
+                if (publish.call().continuations() != null) {
+                    ofFailures.warn(() -> describe(publish.message(), failure), scheduler);
+                }
             }
+            case PublishOutcome.Staged _ -> {}
         }
     }
 

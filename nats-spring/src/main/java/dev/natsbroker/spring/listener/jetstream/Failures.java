@@ -176,7 +176,8 @@ final class Failures {
         int calls = messages.countCall(delivery.message());
         try {
             ErrorAction action = errorHandler.onFailure(CopiedHeaders.mark(delivery.message()), failure, calls);
-            return action instanceof ErrorAction.Retry && isLast(delivery) ? new ErrorAction.DeadLetter() : action;
+            boolean givesUp = action == null || (action instanceof ErrorAction.Retry && isLast(delivery));
+            return givesUp ? new ErrorAction.DeadLetter() : action;
         } catch (Throwable e) { // including errors: the thread must survive
             log.error("The error handler of listener '{}' failed on {}", listener, delivery, e);
             return new ErrorAction.Retry(retryInterval);
@@ -185,13 +186,14 @@ final class Failures {
 
     private void settle(Delivery delivery, Throwable failure, ErrorAction action) {
         try {
-            if (action instanceof ErrorAction.Retry retry) {
-                retry(delivery, failure, retry.delay());
-            } else if (action instanceof ErrorAction.Discard discard) {
-                log.info("Listener '{}' discards {}: {}", listener, delivery, discard.reason());
-                end(delivery, discard.reason());
-            } else {
-                giveUp(delivery, failure, () -> giveUpWithoutDeadLetter(delivery, failure));
+            switch (action) {
+                case ErrorAction.Retry retry -> retry(delivery, failure, retry.delay());
+                case ErrorAction.Discard discard -> {
+                    log.info("Listener '{}' discards {}: {}", listener, delivery, discard.reason());
+                    end(delivery, discard.reason());
+                }
+                case ErrorAction.DeadLetter _ ->
+                    giveUp(delivery, failure, () -> giveUpWithoutDeadLetter(delivery, failure));
             }
         } catch (RuntimeException e) {
             log.warn("Listener '{}' could not settle {}; it is redelivered after its ack wait", listener, delivery, e);

@@ -112,10 +112,13 @@ final class ConsumerLayout {
     /** The checkpoint was not written, or only in part: the next one has to write the same files. */
     void giveBack(ConsumerCheckpoint checkpoint) {
         for (StateFile file : checkpoint.files) {
-            if (file instanceof ConsumerPack pack) {
-                changedPacks.add(pack.number());
-            } else if (file instanceof ConsumerFile single && ids.contains(single.id())) {
-                changedIds.add(single.id());
+            switch (file) {
+                case ConsumerPack pack -> changedPacks.add(pack.number());
+                case ConsumerFile single -> {
+                    if (ids.contains(single.id())) {
+                        changedIds.add(single.id());
+                    }
+                }
             }
         }
         packs.addAll(checkpoint.obsoletePacks);
