@@ -72,6 +72,7 @@
     <!-- 2.27.0 refuses queue groups with a dot: those of applications, and that of MaxDeliveriesWatch, which instances of 0.9.0 share. -->
     <jnats.version>2.26.4</jnats.version>
     <hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
+    <!-- Of the later versions, the modules for events cannot be downloaded from the repository that we build with. -->
     <spring-modulith.version>2.1.1</spring-modulith.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
     <paho.version>1.2.5</paho.version>
@@ -82,12 +83,12 @@
     <debezium.version>3.7.1.Final</debezium.version>
     <cloudevents.version>5.1.0</cloudevents.version>
     <!-- Only samples/flink has these two. -->
-    <flink.version>2.3.0</flink.version>
+    <flink.version>2.4.0</flink.version>
     <flink-connector-nats.version>2.1.4</flink-connector-nats.version>
     <apiguardian.version>1.1.2</apiguardian.version>
     <!-- The artifact and version that jnats has, so that an application with both gets one copy, and its dependencies converge. -->
     <bouncycastle.version>2.73.12.1</bouncycastle.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <!-- PrivateMember names members of this version that are not public: read it before you raise this. -->
     <ratis.version>3.3.1</ratis.version>
     <!-- The version of the Boot BOM; named here because its exclusions are ours. -->

@@ -10,6 +10,10 @@
   <name>NATS console</name>
   <description>The page of the web console, which the broker serves from the class path.</description>
 
+  <!--
+    The NATS client in package.json stays at the newest version for which the registry has all of its parts: kv and obj each ask for their own
+    version of the others, so a mix would bundle the client twice.
+  -->
   <properties>
     <module.name>dev.natsbroker.console</module.name>
     <!-- Whether a build without Node.js fails, instead of leaving out the page. It does in the profiles that make the archive. -->

@@ -219,7 +219,7 @@
     <dependency>
       <groupId>io.smallrye.reactive</groupId>
       <artifactId>mutiny</artifactId>
-      <version>2.9.4</version>
+      <version>3.3.2</version>
       <scope>test</scope>
     </dependency>
     <!-- For the tests of the outbox. -->
