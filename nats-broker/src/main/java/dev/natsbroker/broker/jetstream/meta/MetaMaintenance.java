@@ -49,12 +49,7 @@ public final class MetaMaintenance {
     /** Adds new servers to the catalog, and updates changed ones. */
     public void enterServers() {
         if (meta.group().isLeader() && entering.isDone() && !newServers().isEmpty()) {
-            entering = meta.group().decide(change -> {
-                // All servers are listed again: a server that comes from version 0.2.0 has stored them without the
-                // newer fields.
-                change.servers().addAll(meta.catalog().servers().values());
-                change.servers().addAll(newServers());
-            });
+            entering = meta.group().decide(change -> change.servers().addAll(newServers()));
         }
     }
 

@@ -11,30 +11,14 @@ import java.util.Objects;
  * @param tags its tags
  * @param memoryBytesMax its limit for memory streams
  * @param fileBytesMax its limit for file streams
- * @param importsStores sent and stored only for release 0.9, which reads it
- * @param keepsMessages likewise
- * @param keepsProducers likewise: that release forgets all producers if a heartbeat lacks it, and admits none if the catalog does
  */
-public record ServerProfile(
-        String store,
-        String cluster,
-        List<String> tags,
-        long memoryBytesMax,
-        long fileBytesMax,
-        boolean importsStores,
-        boolean keepsMessages,
-        boolean keepsProducers) {
+public record ServerProfile(String store, String cluster, List<String> tags, long memoryBytesMax, long fileBytesMax) {
 
     /** Copies the list. */
     public ServerProfile {
         Objects.requireNonNull(store);
         Objects.requireNonNull(cluster);
         tags = List.copyOf(tags);
-    }
-
-    /** A server of this version. */
-    public ServerProfile(String store, String cluster, List<String> tags, long memoryBytesMax, long fileBytesMax) {
-        this(store, cluster, tags, memoryBytesMax, fileBytesMax, true, true, true);
     }
 
     /** Whether it has a tag, ignoring case. */

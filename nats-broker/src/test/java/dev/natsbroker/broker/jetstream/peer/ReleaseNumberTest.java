@@ -1,10 +1,8 @@
 package dev.natsbroker.broker.jetstream.peer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.BrokerVersion;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,14 +20,5 @@ class ReleaseNumberTest {
     @CsvSource({"0,0.4 or earlier", "2,0.2", "6,0.6", "999,number 999", "-1,number -1"})
     void shouldNameOnlyTheReleasesThatItKnows(int number, String name) {
         assertThat(new ReleaseNumber(number)).hasToString(name);
-    }
-
-    @Test
-    void shouldSendAndStoreTheCapabilitiesThatThePreviousReleaseReads() {
-        ServerProfile profile = new ServerProfile("store", "C", List.of(), 1, 1);
-
-        assertThat(List.of(Codec.encode(profile), Codec.encode(new ServerRecord("S1", profile))))
-                .allSatisfy(json -> assertThat(new String(json, UTF_8))
-                        .contains("\"importsStores\":true", "\"keepsMessages\":true", "\"keepsProducers\":true"));
     }
 }
