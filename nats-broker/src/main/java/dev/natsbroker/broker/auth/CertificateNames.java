@@ -31,13 +31,9 @@ public final class CertificateNames {
             "2.5.4.11", "OU",
             "2.5.4.17", "POSTALCODE",
             "0.9.2342.19200300.100.1.25", "DC");
-    /**
-     * The orders of attributes in a string form, whatever their order in the certificate. The second is that of nats-server. Users can be named in
-     * the first too, which has to win so that an upgrade gives no certificate another user.
-     */
-    private static final List<List<String>> TEXT_ORDERS = List.of(
-            List.of("SERIALNUMBER", "CN", "POSTALCODE", "STREET", "ST", "L", "OU", "O", "C"),
-            List.of("SERIALNUMBER", "CN", "OU", "O", "POSTALCODE", "STREET", "L", "ST", "C"));
+    /** nats-server's order of attributes in a string form, whatever their order in the certificate. */
+    private static final List<String> TEXT_ORDER =
+            List.of("SERIALNUMBER", "CN", "OU", "O", "POSTALCODE", "STREET", "L", "ST", "C");
 
     private static final int EMAIL = 1;
     private static final int DNS = 2;
@@ -57,13 +53,11 @@ public final class CertificateNames {
         subject = full == null || !full.hasOnly(KEYWORDS.values()) ? null : full;
         if (full != null) {
             String components = domainComponents(full);
-            for (List<String> order : TEXT_ORDERS) {
-                String text = text(full, order);
-                if (!components.isEmpty()) {
-                    subjectTexts.add(text + "," + components);
-                }
-                subjectTexts.add(text);
+            String text = text(full);
+            if (!components.isEmpty()) {
+                subjectTexts.add(text + "," + components);
             }
+            subjectTexts.add(text);
         }
     }
 
@@ -129,9 +123,9 @@ public final class CertificateNames {
         return found;
     }
 
-    private static String text(DistinguishedName name, List<String> order) {
+    private static String text(DistinguishedName name) {
         List<String> parts = new ArrayList<>();
-        for (String keyword : order) {
+        for (String keyword : TEXT_ORDER) {
             List<String> values = name.values(keyword);
             boolean single = keyword.equals("CN") || keyword.equals("SERIALNUMBER");
             // for single-valued attributes the last one in the certificate wins, which RFC 2253 writes first

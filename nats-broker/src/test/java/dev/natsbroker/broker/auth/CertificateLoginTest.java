@@ -79,17 +79,12 @@ class CertificateLoginTest {
     }
 
     @Test
-    void shouldKeepTheUserWhoseNameHasThePlaceBeforeTheOrganization() throws Exception {
+    void shouldMatchTheTextOfASubjectOnlyInTheOrderOfNatsServer() throws Exception {
         String placeFirst = "SERIALNUMBER=7,CN=fay,POSTALCODE=69001,STREET=Quay,ST=Rhone,L=Lyon,OU=Unit,O=Org,C=FR";
         String ofGo = "SERIALNUMBER=7,CN=fay,OU=Unit,O=Org,POSTALCODE=69001,STREET=Quay,L=Lyon,ST=Rhone,C=FR";
 
-        assertThat(login(
-                        "every-attribute",
-                        null,
-                        UserOptions.of(ofGo + ",DC=org,DC=example", null),
-                        UserOptions.of(ofGo, null),
-                        UserOptions.of(placeFirst, null)))
-                .isEqualTo(placeFirst);
+        assertThat(login("every-attribute", null, UserOptions.of(placeFirst, null), UserOptions.of(ofGo, null)))
+                .isEqualTo(ofGo);
     }
 
     @Test
