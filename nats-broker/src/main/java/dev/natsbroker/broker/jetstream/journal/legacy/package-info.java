@@ -1,4 +1,4 @@
-/** Keeps older releases from damaging a store that they cannot read. */
+/** Marks an encrypted store with the file that the stores of all releases have for that. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.journal.legacy;

@@ -10,7 +10,6 @@ import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.disk.SmallFiles;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
-import dev.natsbroker.broker.jetstream.journal.JournalRecovery;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -242,18 +241,6 @@ class StoreEncryptionTest {
         assertThat(disk.read(ROOT.resolve(META)))
                 .asString(StandardCharsets.ISO_8859_1)
                 .contains("[\"s.*\"]");
-    }
-
-    @Test
-    void shouldShowEarlierReleasesAJournalOfAnotherVersionFirst() throws IOException {
-        write(open(FIRST).disk(), List.of("journal/lane-0/0000010000000000-0000000000000000.journal"));
-        Path first = device.list(ROOT.resolve("journal/lane-0")).get(0);
-
-        // Under another name, this release reads it as they do.
-        device.move(first, first.resolveSibling("0000000000000000-0000000000000000.journal"));
-
-        assertThatThrownBy(new JournalRecovery(device, ROOT.resolve("journal"))::scan)
-                .hasMessageContaining("has the format version 2");
     }
 
     @Test
