@@ -181,8 +181,7 @@ final class Redrive extends Operation<Redrive.State> {
 
     private OfferRound.Addressed offerOf(StoredLetter stored) {
         DeadLetter letter = stored.letter();
-        // A consumer on a server of release 0.4.0 does not look at where it comes from.
-        boolean isTrusted = selection.trusts(letter.subject()) && !letter.isForeignTo(stream.host());
+        boolean isTrusted = selection.trusts(letter.subject());
         return new OfferRound.Addressed(
                 stored.sequence(),
                 letter.stream(),
