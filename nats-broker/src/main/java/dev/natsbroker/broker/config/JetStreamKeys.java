@@ -250,9 +250,8 @@ public final class JetStreamKeys {
                 : null;
     }
 
-    private static @Nullable StoreCipher cipher(ConfigEntry entry) {
+    private static StoreCipher cipher(ConfigEntry entry) {
         return switch (entry.string().toLowerCase(Locale.ROOT)) {
-            case "" -> null; // earlier releases accept it
             case "chacha", "chachapoly" -> StoreCipher.CHACHA;
             case "aes" -> StoreCipher.AES;
             default -> throw entry.error("Unknown cipher type: " + GoFormat.quote(entry.string()));
