@@ -20,12 +20,8 @@ final class EventAttributes {
         return value instanceof URI || value instanceof CharSequence ? text(value.toString()) : HeaderValues.of(value);
     }
 
-    /** Binders of earlier releases decode only what has a type, and take a plus sign for a space. */
     private static HeaderValues text(String text) {
-        String encoded = CloudEventHeaders.encode(text);
-        return encoded.equals(text)
-                ? new HeaderValues(List.of(text), null)
-                : new HeaderValues(List.of(encoded.replace("+", "%2B")), HeaderType.TEXT);
+        return new HeaderValues(List.of(CloudEventHeaders.encode(text)), null);
     }
 
     /** Returns the value itself if it cannot be decoded. */

@@ -87,9 +87,16 @@ class HeaderMapperTest {
         // then
         assertThat(headers.getFirst("ce-source")).isEqualTo("/shop");
         assertThat(headers.getFirst("ce-time")).isEqualTo("2026-01-01T10:00:00+01:00");
-        assertThat(headers.getFirst("ce-subject")).isEqualTo("1%20%2B%201%20%E2%82%AC");
+        assertThat(headers.getFirst("ce-subject")).isEqualTo("1%20+%201%20%E2%82%AC");
+        assertThat(headers.keySet()).containsExactlyInAnyOrder("ce-source", "ce-time", "ce-subject");
         assertThat(received(headers)).containsEntry("ce-subject", "1 + 1 €");
-        assertThat(received(new Headers().put("ce-subject", "1%20+%201"))).containsEntry("ce-subject", "1 + 1");
+    }
+
+    @Test
+    void shouldReadAStoredAttributeThatHasAType() {
+        Headers stored = new Headers().put("ce-subject", "1%20%2B%201").put(HeaderMapper.TYPES, "text ce-subject");
+
+        assertThat(received(stored)).containsEntry("ce-subject", "1 + 1");
     }
 
     @Test
