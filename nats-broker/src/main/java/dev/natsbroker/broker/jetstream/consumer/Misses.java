@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * Counts the messages that a consumer was due and will never acknowledge. Owned by the lane.
  *
  * <p>The counts are logged once for each write of the log, with the removals that have caused them, so that a crash keeps both or neither.
- * While a server of the cluster could not read them, they stay in memory.
  */
 final class Misses {
 

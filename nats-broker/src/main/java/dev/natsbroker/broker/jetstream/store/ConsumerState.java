@@ -151,13 +151,13 @@ public final class ConsumerState implements DurableState {
         return missed.values();
     }
 
-    /** Records the new total of a cause. Releases up to 0.4.0 cannot read the state from then on. */
+    /** Records the new total of a cause. */
     public void missed(MissCount total) {
         effects.missed(total);
         applyMissed(total);
     }
 
-    private void applyMissed(MissCount total) {
+    void applyMissed(MissCount total) {
         missed.put(total.cause(), total);
     }
 

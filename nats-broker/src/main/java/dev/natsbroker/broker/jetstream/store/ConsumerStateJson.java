@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.store;
 
+import dev.natsbroker.broker.jetstream.model.MissCause;
+import dev.natsbroker.broker.jetstream.model.MissCount;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonName;
 import dev.natsbroker.broker.json.JsonStruct;
@@ -14,18 +16,33 @@ import java.util.TreeMap;
  * A consumer's state in the JSON format of nats-server's backups: the delivered sequences, the ack floor, the pending messages with their
  * timestamps, and the redelivery counts. An exhausted message appears only in the redelivery counts.
  *
- * @param brokerState the snapshot of an extended state in Base64, which replaces the other members. It lacks the counts of missed messages,
- *     so that a cluster with an earlier release can restore it
+ * @param brokerState the snapshot of an extended state in Base64, which replaces the members before it
+ * @param brokerMissed the counts of missed messages. They are not in the snapshot, because a state that has one needs permissions to be restored
  */
 public record ConsumerStateJson(
         Pair delivered,
         Pair ackFloor,
         @OmitEmpty Map<String, Pending> pending,
         @OmitEmpty @Unsigned Map<String, Long> redelivered,
-        @OmitEmpty String brokerState) {
+        @OmitEmpty String brokerState,
+        @OmitEmpty List<Missed> brokerMissed) {
 
     /** A position in the deliveries and in the stream. */
     public record Pair(@Unsigned long consumerSeq, @Unsigned long streamSeq) {}
+
+    /** A {@link MissCount}, with the label of its cause, and its times in nanoseconds since the epoch. */
+    public record Missed(String cause, long count, long first, long last) {
+        private static Missed of(MissCount total) {
+            return new Missed(total.cause().label(), total.count(), total.firstNanos(), total.lastNanos());
+        }
+
+        private MissCount toCount() {
+            if (count < 0) {
+                throw new IllegalArgumentException("The count of missed messages is " + count);
+            }
+            return new MissCount(MissCause.ofLabel(cause), count, first, last);
+        }
+    }
 
     /** A pending message. */
     @JsonStruct
@@ -56,7 +73,8 @@ public record ConsumerStateJson(
         String extended = state.isExtended()
                 ? Base64.getEncoder().encodeToString(ConsumerSnapshot.write(state, false, List.of()))
                 : "";
-        return new ConsumerStateJson(json.delivered, json.ackFloor, json.pending, json.redelivered, extended);
+        List<Missed> missed = state.missed().stream().map(Missed::of).toList();
+        return new ConsumerStateJson(json.delivered, json.ackFloor, json.pending, json.redelivered, extended, missed);
     }
 
     /** See {@link ConsumerState#isExtended}. */
@@ -95,7 +113,8 @@ public record ConsumerStateJson(
                 new Pair(floorConsumer, floorStream),
                 new TreeMap<>(),
                 new TreeMap<>(),
-                "");
+                "",
+                List.of());
     }
 
     /** @param dueNanos when a delayed NAK ends, or 0; the JSON does not have it */
@@ -122,6 +141,7 @@ public record ConsumerStateJson(
     public ConsumerState toState() {
         ConsumerState state = new ConsumerState();
         state.restore(isExtended() ? Base64.getDecoder().decode(brokerState) : snapshot());
+        brokerMissed.forEach(missed -> state.applyMissed(missed.toCount()));
         return state;
     }
 

@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.jetstream.model.MissCause;
+import dev.natsbroker.broker.jetstream.model.MissCount;
 import dev.natsbroker.broker.json.GoJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -300,6 +302,32 @@ class ConsumerStateTest {
         return "delivered " + state.deliveredConsumer() + "/" + state.deliveredStream() + " floor "
                 + state.floorConsumer() + "/" + state.floorStream() + " skip " + state.skipUntil() + " pending "
                 + pending.pendingCount() + " redelivered " + pending.redeliveredCount() + " " + entries;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheCountsOfMissedMessagesInABackup(boolean isExtended) {
+        ConsumerState state = new ConsumerState();
+        state.deliver(1, 10, true);
+        if (isExtended) {
+            state.defer(2);
+        }
+        state.missed(new MissCount(MissCause.MAX_AGE, 7, 100, 200));
+
+        ConsumerStateJson backup = ConsumerStateJson.read(GoJson.compact(ConsumerStateJson.of(state)));
+
+        assertThat(backup.toState().missed()).containsExactly(new MissCount(MissCause.MAX_AGE, 7, 100, 200));
+        assertThat(backup.isExtended())
+                .as("needs the permissions for dead letters")
+                .isEqualTo(isExtended);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"cause\":\"other\",\"count\":1}", "{\"cause\":\"purge\",\"count\":-1}", "{}", "null"})
+    void shouldRefuseABackupWithAnInvalidCountOfMissedMessages(String count) {
+        byte[] backup = ("{\"broker_missed\":[" + count + "]}").getBytes(StandardCharsets.UTF_8);
+
+        assertThatThrownBy(() -> ConsumerStateJson.read(backup).toState()).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
