@@ -4,6 +4,7 @@ import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.LogCapture;
@@ -387,11 +388,10 @@ class ValidationTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Overriding.class, UnknownContainer.class})
-    void shouldWarnOfConstraintsThatTheProviderRefuses(Class<?> listener) {
-        try (ListenerContext context = ListenerContext.start(nats, listener)) {
-            assertThat(nats.askUntilAnswered("asked", "x")).isEqualTo("handled");
-            assertThat(log.lines()).anyMatch(line -> line.contains("are not checked") && line.contains("HV000"));
-        }
+    void shouldNotStartWithConstraintsThatTheProviderRefuses(Class<?> listener) {
+        assertThatThrownBy(() -> ListenerContext.start(nats, listener).close())
+                .hasStackTraceContaining("cannot be checked")
+                .hasStackTraceContaining("HV000");
     }
 
     /** What Spring MVC registers if only the API of Bean Validation is on the class path. */

@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.jetstream.Ack;
+import io.nats.client.Connection;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -241,6 +242,48 @@ class JavaParametersTest extends SignatureContract {
             warning = "placeholder {shop}")
     void unknownVariable(@DestinationVariable @Nullable String shop) {
         work(shop);
+    }
+
+    @Signature(kinds = JETSTREAM, refusal = "use NatsHeaders.MESSAGE_KEY")
+    void requiredBucketKey(@Header(NatsHeaders.KEY) String key) {
+        work(key);
+    }
+
+    @Signature(kinds = CORE, payload = "tea", sees = "1", warning = "use @JetStreamListener")
+    void deliveryWithDefault(@Header(name = NatsHeaders.DELIVERY, defaultValue = "1") long count) {
+        work(count);
+    }
+
+    @Signature(kinds = CORE, payload = "tea", sees = "null", warning = "use @JetStreamListener")
+    void deliveryIfAny(@Header(name = NatsHeaders.DELIVERY, required = false) Long count) {
+        work(count);
+    }
+
+    @Signature(kinds = JETSTREAM, payload = "tea", headers = "kafka_offset=7", sees = "7", warning = "STREAM_SEQUENCE")
+    void bridgedKafkaHeader(@Header("kafka_offset") long offset) {
+        work(offset);
+    }
+
+    @Signature(
+            kinds = {JETSTREAM, BUCKET},
+            refusal = "placeholder {shop}")
+    void requiredUnknownVariable(@DestinationVariable String shop) {
+        work(shop);
+    }
+
+    @Signature(kinds = BUCKET, refusal = "take a BucketEntry")
+    void connectionOfABucket(Connection connection) {
+        work(connection);
+    }
+
+    @Signature(kinds = BATCH, refusal = "declare a List")
+    void oneRequiredHeader(List<String> texts, @Header("Size") String size) {
+        work(size);
+    }
+
+    @Signature(kinds = CORE, refusal = "only a @JetStreamListener")
+    void requiredAckWithoutConsumer(Ack ack) {
+        work(ack);
     }
 
     @Signature(kinds = CORE, payload = "", sees = "null", warning = "only a @JetStreamListener")

@@ -12,10 +12,14 @@ import org.springframework.messaging.handler.annotation.DestinationVariable;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Headers;
 import org.springframework.messaging.handler.annotation.Payload;
+import org.springframework.messaging.handler.annotation.ValueConstants;
 import org.springframework.messaging.handler.annotation.support.DestinationVariableMethodArgumentResolver;
 import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolver;
 
-/** Finds the arguments that compile, but cannot get what they ask for. It only warns, because earlier releases have started with them. */
+/**
+ * Finds the arguments that compile, but cannot get what they ask for. A required one fails the start, as it would fail the messages. An optional one
+ * only causes a warning, because its method may serve other listeners too, and so does an argument that works but may be a mistake.
+ */
 record ArgumentChecks(
         ListenerMethod method,
         List<ListenerArgument> arguments,
@@ -27,9 +31,15 @@ record ArgumentChecks(
             "takes one value, but each message of a batch has its own; declare a List";
     private static final String NO_NAME = "needs a name in its annotation, or compilation with -parameters";
 
-    void warn() {
+    /** @throws IllegalArgumentException for the first required argument that cannot be resolved */
+    void check() {
         for (ListenerArgument argument : arguments) {
-            String problem = problemOf(argument);
+            String defect = defectOf(argument);
+            if (defect != null && (defect.equals(NO_NAME) || !isOptional(argument))) {
+                throw new IllegalArgumentException(
+                        "Argument " + argument.position() + " of " + method.getShortLogMessage() + " " + defect);
+            }
+            String problem = defect == null ? doubtOf(argument) : defect;
             if (problem != null) {
                 LOG.warn("Argument {} of {} {}", argument.position(), method.getShortLogMessage(), problem);
             }
@@ -41,7 +51,17 @@ record ArgumentChecks(
         }
     }
 
-    private @Nullable String problemOf(ListenerArgument argument) {
+    private static boolean isOptional(ListenerArgument argument) {
+        Header header = argument.parameter().getParameterAnnotation(Header.class);
+        Payload payload = argument.parameter().getParameterAnnotation(Payload.class);
+        return argument.parameter().isOptional()
+                || (payload != null && !payload.required())
+                || (header != null
+                        && (!header.required() || !header.defaultValue().equals(ValueConstants.DEFAULT_NONE)));
+    }
+
+    /** Why it cannot be resolved; null if it can. */
+    private @Nullable String defectOf(ListenerArgument argument) {
         HandlerMethodArgumentResolver resolver = argument.resolver();
         Header header = argument.parameter().getParameterAnnotation(Header.class);
         if (header != null && resolver instanceof ArgumentResolvers.OfHeader) {
@@ -61,7 +81,20 @@ record ArgumentChecks(
         }
         return Optional.ofNullable(ofPayloadType(argument.valueType()))
                 .or(() -> Optional.ofNullable(ofCount(argument)))
-                .or(() -> Optional.ofNullable(ofPayload(argument)))
+                .or(() -> Optional.ofNullable(ofAnnotations(argument)))
+                .orElse(null);
+    }
+
+    /** Why it may not be what its author means. */
+    private @Nullable String doubtOf(ListenerArgument argument) {
+        Header header = argument.parameter().getParameterAnnotation(Header.class);
+        if (header != null) {
+            return HeaderChecks.ifKafkas(nameOf(header.name(), argument));
+        }
+        if (!argument.isPayload()) {
+            return null;
+        }
+        return Optional.ofNullable(ofSecondPayload(argument))
                 .or(() -> Optional.ofNullable(ofReactive(argument.container())))
                 .or(() -> Optional.ofNullable(ofKotlinClass(argument.valueType())))
                 .orElse(null);
@@ -118,15 +151,21 @@ record ArgumentChecks(
         };
     }
 
-    private @Nullable String ofPayload(ListenerArgument argument) {
+    private static @Nullable String ofAnnotations(ListenerArgument argument) {
         Payload payload = argument.parameter().getParameterAnnotation(Payload.class);
         if (payload != null) {
             return payload.expression().isEmpty()
                     ? null
                     : "has an expression in @Payload, which is not supported; take the whole payload";
         }
-        if (argument.parameter().hasParameterAnnotation(Headers.class)) {
-            return "has @Headers, and so must be a Map<String, Object>";
+        return argument.parameter().hasParameterAnnotation(Headers.class)
+                ? "has @Headers, and so must be a Map<String, Object>"
+                : null;
+    }
+
+    private @Nullable String ofSecondPayload(ListenerArgument argument) {
+        if (argument.parameter().hasParameterAnnotation(Payload.class)) {
+            return null;
         }
         boolean isSecond = arguments.stream()
                 .filter(ListenerArgument::isPayload)

@@ -5,8 +5,6 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.BridgeMethodResolver;
 import org.springframework.core.MethodParameter;
@@ -27,8 +25,6 @@ import org.springframework.validation.method.ParameterValidationResult;
  * Bean Validation. Thread-safe.
  */
 final class ArgumentConstraints {
-    private static final Logger log = LoggerFactory.getLogger(ArgumentConstraints.class);
-
     private final ListenerMethod method;
     private final Method declared;
     private final List<ListenerArgument> arguments;
@@ -44,7 +40,11 @@ final class ArgumentConstraints {
         this.groups = ValidationAnnotationUtils.determineValidationGroups(method.getBean(), declared);
     }
 
-    /** Warns and returns null if they cannot be checked. The method works all the same, and such annotations often only document it. */
+    /**
+     * Warns and returns null without a provider: as in Spring MVC, the annotations then only document the method.
+     *
+     * @throws IllegalArgumentException if the provider refuses the annotations
+     */
     static @Nullable ArgumentConstraints of(
             ListenerMethod method, List<ListenerArgument> arguments, Validator validator) {
         jakarta.validation.Validator standard = providerOf(validator);
@@ -55,11 +55,10 @@ final class ArgumentConstraints {
         try {
             standard.getConstraintsForClass(AopUtils.getTargetClass(method.getBean()));
         } catch (ValidationException e) {
-            log.warn(
-                    "The constraints on the arguments of {} are not checked: {} Correct the annotations in its class",
-                    method.getShortLogMessage(),
-                    e.getMessage());
-            return null;
+            throw new IllegalArgumentException(
+                    "The constraints on the arguments of " + method.getShortLogMessage() + " cannot be checked: "
+                            + e.getMessage() + " Correct the annotations in its class",
+                    e);
         }
         return new ArgumentConstraints(method, arguments, standard);
     }

@@ -27,9 +27,6 @@ final class HeaderChecks {
                     ? null
                     : "a change in a bucket has only NatsHeaders.BUCKET, KEY, REVISION and OPERATION";
         }
-        if (name.startsWith("kafka_")) {
-            return "it is spring-kafka's; use " + insteadOfKafkas(name);
-        }
         if (kind == ListenerKind.CORE && OF_STREAMS.contains(name)) {
             return "only the messages of a consumer have it; use @JetStreamListener";
         }
@@ -46,6 +43,14 @@ final class HeaderChecks {
                 kind == ListenerKind.CORE ? null : "a stream stores no reply subject; send it in a header of your own";
             default -> null;
         };
+    }
+
+    /** The starter sets no header of spring-kafka, but a bridge may pass one on. Returns null for any other header. */
+    static @Nullable String ifKafkas(@Nullable String name) {
+        return name != null && name.startsWith("kafka_")
+                ? "takes spring-kafka's header '" + name + "', which the starter does not set; use "
+                        + insteadOfKafkas(name)
+                : null;
     }
 
     private static String insteadOfKafkas(String name) {

@@ -105,9 +105,13 @@ public final class ListenerMethod extends InvocableHandlerMethod {
         return arguments.stream().anyMatch(ListenerArgument::takesAllHeaders);
     }
 
-    /** Warns of each argument that cannot get what it asks for from such a listener on these subjects. */
+    /**
+     * Checks that each argument can get what it asks for from such a listener on these subjects.
+     *
+     * @throws IllegalArgumentException if a required one cannot
+     */
     public void checkArguments(ListenerKind kind, List<SubjectPattern> subjects) {
-        new ArgumentChecks(this, arguments, kind, subjects, converters).warn();
+        new ArgumentChecks(this, arguments, kind, subjects, converters).check();
     }
 
     /** Whether the method returns a value, synchronously or asynchronously. */
