@@ -86,8 +86,8 @@
     <flink.version>2.4.0</flink.version>
     <flink-connector-nats.version>2.1.4</flink-connector-nats.version>
     <apiguardian.version>1.1.2</apiguardian.version>
-    <!-- The artifact and version that jnats has, so that an application with both gets one copy, and its dependencies converge. -->
-    <bouncycastle.version>2.73.12.1</bouncycastle.version>
+    <!-- The artifact that jnats has, so that an application with both gets one copy. nats-broker-bom repeats the version. -->
+    <bouncycastle.version>2.73.14</bouncycastle.version>
     <pcollections.version>6.0.0</pcollections.version>
     <!-- PrivateMember names members of this version that are not public: read it before you raise this. -->
     <ratis.version>3.3.1</ratis.version>

@@ -34,7 +34,6 @@ updates:
       - dependency-name: dev.natsbroker:*
       - dependency-name: org.liquibase:* # later versions are not under the Apache License
         versions: [">=5"]
-      - dependency-name: org.bouncycastle:* # follows jnats
 
   - package-ecosystem: npm
     directories:

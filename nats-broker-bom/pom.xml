@@ -73,6 +73,12 @@
         <artifactId>nats-spring-debezium</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <!-- An application that names jnats itself would get jnats' older version, which has security advisories. -->
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-lts8on</artifactId>
+        <version>2.73.14</version>
+      </dependency>
       <!-- The version whose internals nats-spring-debezium is tested with. A literal, since the properties are not published. -->
       <dependency>
         <groupId>io.debezium</groupId>

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.support.BouncyCastle;
 import io.nats.client.AuthHandler;
 import io.nats.client.NKey;
 import java.io.IOException;
@@ -13,6 +14,7 @@ final class NkeyAuthHandler implements AuthHandler {
 
     /** @throws InvalidNatsPropertiesException if the seed is invalid */
     NkeyAuthHandler(String seed, @Nullable String jwt) {
+        BouncyCastle.avoidNativeCode();
         try {
             this.key = NKey.fromSeed(seed.trim().toCharArray());
         } catch (IllegalArgumentException e) {

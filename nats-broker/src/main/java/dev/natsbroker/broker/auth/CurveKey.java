@@ -42,6 +42,7 @@ public final class CurveKey {
     private final RandomGenerator random;
 
     private CurveKey(byte[] secret, RandomGenerator random) {
+        BouncyCastle.avoidNativeCode();
         byte[] publicBytes = new byte[KEY_BYTES];
         X25519.generatePublicKey(secret, 0, publicBytes, 0);
         this.secret = secret.clone();

@@ -183,6 +183,7 @@ public final class NKey {
 
     /** Whether the signature of the data was made with this key; false for any malformed signature or key. */
     public boolean verify(byte[] data, byte[] signature) {
+        BouncyCastle.avoidNativeCode();
         return signature.length == Ed25519.SIGNATURE_SIZE
                 && Ed25519.verify(signature, 0, publicBytes, 0, data, 0, data.length);
     }
@@ -191,6 +192,7 @@ public final class NKey {
         if (type == Type.CURVE) {
             throw new InvalidNKeyException("a curve key (X) cannot sign; use an Ed25519 key");
         }
+        BouncyCastle.avoidNativeCode();
         byte[] publicBytes = new byte[KEY_BYTES];
         Ed25519.generatePublicKey(seed, 0, publicBytes, 0);
         return new NKey(type, publicBytes, seed);

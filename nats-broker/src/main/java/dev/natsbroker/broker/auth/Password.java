@@ -72,6 +72,7 @@ public final class Password {
         // The library compares texts, and some generators set the four bits of the salt's last character that mean
         // nothing.
         hash.setCharAt(SALT_END, ALPHABET.charAt(ALPHABET.indexOf(hash.charAt(SALT_END)) & 0x30));
+        BouncyCastle.avoidNativeCode();
         try {
             return OpenBSDBCrypt.checkPassword(hash.toString(), password);
         } catch (IllegalArgumentException costOutOfRange) {

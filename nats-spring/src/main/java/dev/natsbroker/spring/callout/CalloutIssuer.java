@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.callout;
 
+import dev.natsbroker.spring.support.BouncyCastle;
 import io.nats.client.NKey;
 import io.nats.client.NUID;
 import io.nats.client.support.JsonValue;
@@ -45,6 +46,7 @@ public final class CalloutIssuer {
     }
 
     static CalloutIssuer ofSeed(String seed, Clock clock) {
+        BouncyCastle.avoidNativeCode();
         try {
             NKey key = NKey.fromSeed(seed.trim().toCharArray());
             if (key.getType() == NKey.Type.ACCOUNT) {

@@ -8,6 +8,7 @@ import dev.natsbroker.spring.client.dial.Dialer;
 import dev.natsbroker.spring.client.dial.ServerUrls;
 import dev.natsbroker.spring.core.connection.ConnectionErrors;
 import dev.natsbroker.spring.core.connection.DeniedSubjects;
+import dev.natsbroker.spring.support.BouncyCastle;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.Options;
@@ -152,6 +153,9 @@ final class Connector {
         Options.Builder own = Dialer.prepare(current).errorListener(errors);
         if (SocketCheck.passes()) {
             own.dataPortType(FilteringDataPort.typeFor(current));
+        }
+        if (current.getAuthHandler() != null) {
+            BouncyCastle.avoidNativeCode();
         }
         Options dialing = own.build();
         try {

@@ -144,7 +144,7 @@ final class PackageTable {
                 "kv",
                 "core",
                 "support.converter");
-        row("callout", "config", "listener", "listener.method", "core");
+        row("callout", "config", "listener", "listener.method", "core", "support");
         row("callout.oidc", "callout", "support");
         row("exchange", "listener.method", "core", "reactive", "support", "support.converter");
         row(
