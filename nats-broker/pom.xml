@@ -21,7 +21,7 @@
       <groupId>dev.natsbroker</groupId>
       <artifactId>nats-broker-spi</artifactId>
     </dependency>
-    <!-- Only a server with JetStream in a cluster loads it. Not optional: programs written against 0.2.0 do not name it. -->
+    <!-- Only a server with JetStream in a cluster loads it. Not optional: an embedded cluster needs no second dependency, and others can exclude it. -->
     <dependency>
       <groupId>dev.natsbroker</groupId>
       <artifactId>nats-broker-raft</artifactId>

@@ -63,7 +63,7 @@ record DeclaredProperty(String name, Declaration<?> option) {
                         .toList();
     }
 
-    /** Release 0.3.0 has it beside {@code tls} for two ports. */
+    /** For MQTT and the console, the manual also allows it beside {@code tls}, and configurations follow that. */
     static String ocspPeerOf(Declaration<?> tls) {
         return (tls.property() + ".ocsp-peer").replaceFirst("^(mqtt|console)\\.tls", "$1");
     }

@@ -69,7 +69,10 @@ final class PartitionGroup {
                 && (imported == null || source != MessageSource.SERVICE_IMPORT);
     }
 
-    /** Whether a partition has stored the message already. Its header tells, because a release before 0.7.0 sets no mark. */
+    /**
+     * Whether a partition has stored the message already. Its header tells, because a stream republishes without a mark: the first server that
+     * knows the group adds it.
+     */
     boolean hasRepublished(Message message, MessageSource source) {
         boolean mayBeOfPartition = switch (source.kind()) {
             case CLIENT, LEAF -> false;

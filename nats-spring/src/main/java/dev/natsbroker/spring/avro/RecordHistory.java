@@ -9,8 +9,9 @@ import org.apache.avro.Schema;
 /**
  * The versions of one record, as they were read from a bucket. An instance serves one change, on one thread.
  *
- * <p>The starter 0.5.0 knows only the list of fingerprints. So a change writes the history and then that list, each by compare-and-set, and a
- * version counts while either has it. A change that is half done therefore makes no check more lenient, and can be repeated.
+ * <p>The list of fingerprints is part of the bucket's published format, old buckets have nothing else, and the previous release takes a
+ * version in it for active. So a change writes the history and then that list, each by compare-and-set, and a version counts while either has
+ * it. A change that is half done therefore makes no check more lenient, and can be repeated.
  */
 final class RecordHistory {
     private static final String RETIRED = " retired";
@@ -37,7 +38,7 @@ final class RecordHistory {
         }
     }
 
-    /** If the starter 0.5.0 has listed a fingerprint again, it may have any of its versions. */
+    /** A fingerprint that is listed without an active version may stand for any of its versions. */
     private void readFingerprint(String fingerprint) {
         if (versions.stream().noneMatch(each -> each.fingerprint().equals(fingerprint))) {
             Schema schema = bucket.schemaIn(bucket.get(fingerprint));
@@ -93,7 +94,7 @@ final class RecordHistory {
         if (left.isEmpty()) {
             write(fingerprints, fingerprints.lines().stream().filter(each -> !each.equals(fingerprint)));
         } else {
-            // It reads the same data, and is what the starter 0.5.0 compares with.
+            // It reads the same data, and is what a reader of the list alone compares with.
             bucket.replace(bucket.get(fingerprint), left.get(0).schema().toString());
         }
     }

@@ -80,7 +80,10 @@ public abstract class ResumingWatch implements AutoCloseable {
         return false;
     }
 
-    /** For a listener, whose permissions do not include removing consumers. The server removes them after five seconds. */
+    /**
+     * For a listener, whose permissions do not include removing consumers, since that would let it remove those of others. The server removes
+     * them after five seconds.
+     */
     public final void leaveConsumersToServer() {
         removesConsumers = false;
     }

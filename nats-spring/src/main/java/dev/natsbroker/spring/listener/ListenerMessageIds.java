@@ -46,7 +46,7 @@ public final class ListenerMessageIds {
         return source.getStream() + "." + source.getConsumer() + "." + position(source) + "." + target;
     }
 
-    /** The id that releases up to 0.3.0 give that result. */
+    /** The id of that result if its consumer is not marked for ids by position. */
     public static String ofResultBySequence(NatsJetStreamMetaData source, int target) {
         return source.getStream() + "." + source.getConsumer() + "." + source.streamSequence() + "." + target;
     }

@@ -40,7 +40,7 @@ final class NatsServices {
                         && !hasOwnLogin(application));
     }
 
-    /** Up to 0.5.0 an application connected to our image by its properties, and the container may not show their login or certificates. */
+    /** Such an application connects by its properties, because the container may not show their login or certificates. */
     private static boolean hasOwnLogin(Environment application) {
         Binder properties = Binder.get(application);
         List<String> servers =

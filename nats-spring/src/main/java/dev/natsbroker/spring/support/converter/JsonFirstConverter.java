@@ -16,7 +16,7 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /**
  * Writes those Protobuf messages, Avro records and CloudEvents as JSON that the application has taught its mapper, with a module or a mix-in.
- * Releases up to 0.3.0 send them as JSON, and their receivers expect it.
+ * That shows that it means to send them as JSON, which its receivers then expect.
  */
 final class JsonFirstConverter implements PayloadConverter {
     private final JsonMapper mapper;

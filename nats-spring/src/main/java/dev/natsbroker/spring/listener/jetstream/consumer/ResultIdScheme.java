@@ -6,7 +6,7 @@ import io.nats.client.api.ConsumerInfo;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Marks the consumers whose results have always had message ids by position, because no release up to 0.3.0 has read them. */
+/** Marks the consumers whose results have always had message ids by position, because a listener has created them that way. */
 public final class ResultIdScheme {
     private static final String BY_POSITION = "position";
 

@@ -20,9 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the message id of a listener's results. Releases up to 0.3.0 derive it from the sequence alone, and a result that one of them has
- * published must keep that id when its message is redelivered. So only consumers that are marked when they are created use the
- * {@linkplain ListenerMessageIds position} at once. Calls block. Thread-safe.
+ * Chooses the message id of a listener's results. A result must keep its id when its message is redelivered, also to an instance of the previous
+ * release, or it is stored twice. That release derives the id from the sequence alone unless a listener has created the consumer and marked it.
+ * So only marked consumers use the {@linkplain ListenerMessageIds position} at once. Calls block. Thread-safe.
  */
 final class ResultIds {
 
