@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Base32 of RFC 4648 without padding, upper case: the text form of NKeys. Every server encodes its id, and with Bouncy Castle's encoder the JVM
- * would verify that signed jar, which adds half to the processor time of a start.
+ * Base32 of RFC 4648 without padding, upper case: the text form of NKeys. Every server encodes its id, so with Bouncy Castle's encoder even one
+ * without NKeys would have the JVM verify that signed jar, which adds a fifth to the processor time of the executable's start with TLS.
  */
 final class Base32 {
     private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";

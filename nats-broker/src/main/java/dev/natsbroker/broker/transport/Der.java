@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * An element of DER (X.690), as far as certificates need it: tags of one byte, lengths of up to four. The JDK has no public API for it, and
- * loading Bouncy Castle's signed jar would add a third to the processor time of a start with TLS.
+ * reading PEM and DER with Bouncy Castle 2.73.14 adds a quarter to the processor time of the executable's start with TLS, and two fifths to that
+ * of an embedded broker. Without the jar's signature it adds a twentieth to the executable's, but an application gets the signed jar.
  *
  * @param tag the type tag
  * @param content its bytes, for a constructed element those of its parts
