@@ -1,8 +1,12 @@
 package dev.natsbroker.spring.support;
 
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -30,8 +34,8 @@ public class ObservedFuture<T> extends CompletableFuture<T> {
     private volatile boolean isWatched;
     private volatile boolean isLeftToListener;
 
-    /** Whether it depends on two futures, of whose failures it passes on only one. */
-    private volatile boolean isCombined;
+    /** The two futures of the last combination before this stage, until they are watched. It passes on only one of their failures. */
+    private volatile @Nullable Queue<ObservedFuture<?>> combined;
 
     /** @param call null outside of a listener's call */
     public ObservedFuture(@Nullable CallFailures call) {
@@ -43,7 +47,7 @@ public class ObservedFuture<T> extends CompletableFuture<T> {
     protected ObservedFuture(ObservedFuture<?> before) {
         this.call = before.call;
         this.source = call == null ? null : before.publish();
-        this.isCombined = before.isCombined;
+        this.combined = before.combined;
     }
 
     /** Says that the stages of a future are the starter's own, and do not tell the application of a failure. */
@@ -77,7 +81,25 @@ public class ObservedFuture<T> extends CompletableFuture<T> {
     private void noteHandler() {
         watch();
         if (call != null && source != null) {
-            super.whenComplete((value, failure) -> call.shown(failure, isCombined));
+            watchCombined();
+            super.whenComplete((value, failure) -> call.shown(failure, false));
+        }
+    }
+
+    /** Does not recurse, because a loop may have combined any number of publishes. */
+    private void watchCombined() {
+        if (combined == null) {
+            return;
+        }
+        Queue<ObservedFuture<?>> stages = new ArrayDeque<>();
+        for (ObservedFuture<?> stage = this; stage != null; stage = stages.poll()) {
+            stage.watch();
+            Queue<ObservedFuture<?>> inputs = stage.combined;
+            if (inputs != null) {
+                for (ObservedFuture<?> input = inputs.poll(); input != null; input = inputs.poll()) {
+                    stages.add(input);
+                }
+            }
         }
     }
 
@@ -166,22 +188,24 @@ public class ObservedFuture<T> extends CompletableFuture<T> {
     @Override
     public <U, V> CompletableFuture<V> thenCombine(
             CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> action) {
-        return combined(super.thenCombine(other, action));
+        return combined(super.thenCombine(other, action), other);
     }
 
     @Override
     public <U> CompletableFuture<Void> thenAcceptBoth(
             CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> action) {
-        return combined(super.thenAcceptBoth(other, action));
+        return combined(super.thenAcceptBoth(other, action), other);
     }
 
     @Override
     public CompletableFuture<Void> runAfterBoth(CompletionStage<?> other, Runnable action) {
-        return combined(super.runAfterBoth(other, action));
+        return combined(super.runAfterBoth(other, action), other);
     }
 
-    private static <V> CompletableFuture<V> combined(CompletableFuture<V> stage) {
-        ((ObservedFuture<V>) stage).isCombined = true;
+    private <V> CompletableFuture<V> combined(CompletableFuture<V> stage, CompletionStage<?> other) {
+        if (call != null && other instanceof ObservedFuture<?> observed) {
+            ((ObservedFuture<V>) stage).combined = new ConcurrentLinkedQueue<>(List.of(this, observed));
+        }
         return stage;
     }
 

@@ -106,6 +106,43 @@ class ShownFailureTest extends ListenerFixture {
                                         .thenCombine(it.bad(), (one, other) -> 1)
                                         .thenRun(() -> {})
                                         .exceptionally(e -> null)),
+                        loses(
+                                "a third failure beside thenCombine",
+                                it -> List.of(
+                                        it.good()
+                                                .thenCombine(it.bad(), (one, other) -> 1)
+                                                .exceptionally(e -> 0),
+                                        it.bad())),
+                        loses(
+                                "a third failure beside thenAcceptBoth",
+                                it -> List.of(
+                                        it.bad()
+                                                .thenAcceptBoth(it.bad(), (one, other) -> {})
+                                                .handle((none, e) -> 0),
+                                        it.bad())),
+                        loses(
+                                "a third failure beside runAfterBoth",
+                                it -> List.of(
+                                        it.bad()
+                                                .runAfterBoth(it.good(), () -> {})
+                                                .whenComplete((none, e) -> {}),
+                                        it.badWithKey())),
+                        loses("a failure that is combined behind the callback", it -> {
+                            var first = it.bad().thenCombine(it.bad(), (one, other) -> 1);
+                            first.thenCombine(it.bad(), (one, other) -> 1);
+                            first.exceptionally(e -> 0);
+                        }),
+                        keeps(
+                                "failures behind nested combinations",
+                                it -> it.bad()
+                                        .thenCombine(it.badWithKey(), (one, other) -> 1)
+                                        .thenApply(one -> 2)
+                                        .runAfterBoth(
+                                                it.bad()
+                                                        .thenAcceptBoth(it.bad(), (one, other) -> {})
+                                                        .thenRun(() -> {}),
+                                                () -> {})
+                                        .exceptionally(e -> null)),
                         keeps(
                                 "cancelled by the first success",
                                 it -> Flux.range(0, 20)
