@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 @API(status = API.Status.INTERNAL)
 public final class CallPublishes {
     private static final Logger log = LoggerFactory.getLogger(CallPublishes.class);
-    private static final ThreadLocal<Collector> COLLECTOR = new ThreadLocal<>();
+    private static final ScopedValue<Collector> COLLECTOR = ScopedValue.newInstance();
 
     private final Collector collector;
     private final CallFailures failures = new CallFailures();
@@ -43,15 +43,12 @@ public final class CallPublishes {
     public static final class Collector {
         private final AtomicBoolean hasWarned = new AtomicBoolean();
         private @Nullable CallPublishes current;
+        private @Nullable Thread owner;
 
-        /** Collects from now on. */
-        public void begin() {
-            COLLECTOR.set(this);
-        }
-
-        /** Collects no more. */
-        public void end() {
-            COLLECTOR.remove();
+        /** Extends a scope, in which it then collects the publishes of the calling thread. */
+        public ScopedValue.Carrier addTo(ScopedValue.Carrier scope) {
+            owner = Thread.currentThread();
+            return scope.where(COLLECTOR, this);
         }
 
         /** Whether the current call has published nothing. */
@@ -71,9 +68,15 @@ public final class CallPublishes {
         }
     }
 
+    /** A subtask of a structured task scope inherits the value, but runs on another thread. */
+    private static @Nullable Collector collectorOfThisThread() {
+        Collector collector = COLLECTOR.isBound() ? COLLECTOR.get() : null;
+        return collector != null && Thread.currentThread().equals(collector.owner) ? collector : null;
+    }
+
     /** Null unless the calling thread collects its publishes. */
     public static @Nullable CallPublishes ofThisThread() {
-        Collector collector = COLLECTOR.get();
+        Collector collector = collectorOfThisThread();
         if (collector == null) {
             return null;
         }
@@ -85,7 +88,7 @@ public final class CallPublishes {
 
     /** Waits for what the calling thread has published so far in its call, and throws the {@link #failure}. */
     public static void awaitThoseOfThisThread() throws InterruptedException {
-        Collector collector = COLLECTOR.get();
+        Collector collector = collectorOfThisThread();
         CallPublishes publishes = collector == null ? null : collector.take();
         if (publishes != null) {
             publishes.answered.await(); // not for their stages, which may need a lock of the caller

@@ -21,6 +21,7 @@ final class CoreMessageProcessor {
     private static final Logger log = OneLineLogger.of(CoreMessageProcessor.class);
 
     private final NatsListenerContainer container;
+    private final ScopedValue.Carrier asHandler;
     private final ListenerInvoker invoker;
     private final @Nullable NatsListenerErrorHandler errorHandler;
     private final Replies replies;
@@ -35,6 +36,7 @@ final class CoreMessageProcessor {
             ListenerObservation observation,
             ListenerCounters counters) {
         this.container = container;
+        this.asHandler = CurrentHandler.of(container);
         this.invoker = invoker;
         this.errorHandler = errorHandler;
         this.replies = replies;
@@ -46,11 +48,9 @@ final class CoreMessageProcessor {
     @Nullable
     CompletionStage<?> process(Connection connection, Message message, SubjectPattern pattern) {
         ThreadContext context = ThreadContext.beforeCall();
-        NatsListenerContainer before = CurrentHandler.enter(container);
         try {
-            return call(connection, message, pattern);
+            return asHandler.call(() -> call(connection, message, pattern));
         } finally {
-            CurrentHandler.leave(before);
             context.restore();
         }
     }
@@ -84,12 +84,7 @@ final class CoreMessageProcessor {
     }
 
     private @Nullable Object endLater(Work work, @Nullable Object value, @Nullable Throwable failure) {
-        NatsListenerContainer before = CurrentHandler.enter(container);
-        try {
-            return end(work, value, failure);
-        } finally {
-            CurrentHandler.leave(before);
-        }
+        return asHandler.call(() -> end(work, value, failure));
     }
 
     private @Nullable Object end(Work work, @Nullable Object value, @Nullable Throwable failure) {

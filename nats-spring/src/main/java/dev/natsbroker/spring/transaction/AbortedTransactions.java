@@ -3,6 +3,7 @@ package dev.natsbroker.spring.transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.TransactionExecution;
@@ -22,7 +23,7 @@ public final class AbortedTransactions {
     private static final boolean SPRING_JDBC = ClassUtils.isPresent(
             "org.springframework.jdbc.core.JdbcTemplate", AbortedTransactions.class.getClassLoader());
 
-    private static final ThreadLocal<AbortedTransactions> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<AbortedTransactions> CURRENT = ScopedValue.newInstance();
 
     private final String listenerId;
     private final History history;
@@ -32,6 +33,7 @@ public final class AbortedTransactions {
     private boolean usesAutosave;
 
     private boolean hasRefusedCommit;
+    private @Nullable Thread owner;
 
     /** What the earlier transactions of a listener have shown, on any of its threads. Thread-safe. */
     public static final class History {
@@ -55,14 +57,16 @@ public final class AbortedTransactions {
         return SPRING_JDBC && (PostgresDriver.isPresent() || StartSavepoint.HAS_DRIVER);
     }
 
-    /** Checks the calling thread's commits from now on, with the managers that are {@linkplain TransactionWatch#connect connected}. */
-    public void beginChecks() {
-        CURRENT.set(this);
+    /** Extends a scope, in which it then checks the calling thread's commits, with the managers that are {@linkplain TransactionWatch#connect connected}. */
+    public ScopedValue.Carrier addTo(ScopedValue.Carrier scope) {
+        owner = Thread.currentThread();
+        return scope.where(CURRENT, this);
     }
 
-    /** Leaves the calling thread's commits alone again. */
-    public void endChecks() {
-        CURRENT.remove();
+    /** A subtask of a structured task scope inherits the value, but has its own transactions. */
+    private static @Nullable AbortedTransactions ofThisThread() {
+        AbortedTransactions checks = CURRENT.isBound() ? CURRENT.get() : null;
+        return checks != null && Thread.currentThread().equals(checks.owner) ? checks : null;
     }
 
     /** Called before each call of the handler, and before its repetition. */
@@ -87,7 +91,7 @@ public final class AbortedTransactions {
 
     /** Never throws, because Spring would leave the transaction open. */
     static void afterBegin(TransactionExecution transaction) {
-        AbortedTransactions checks = CURRENT.get();
+        AbortedTransactions checks = ofThisThread();
         if (checks == null || !SPRING_JDBC || !transaction.isNewTransaction()) {
             return;
         }
@@ -100,7 +104,7 @@ public final class AbortedTransactions {
     }
 
     static void afterEnd(TransactionExecution transaction) {
-        AbortedTransactions checks = CURRENT.get();
+        AbortedTransactions checks = ofThisThread();
         if (checks != null) {
             checks.deadlocks.afterEnd(transaction);
         }
@@ -122,7 +126,7 @@ public final class AbortedTransactions {
 
     /** Spring rolls back when this throws. A savepoint needs no check, because the database refuses to release it. */
     static void checkBeforeCommit(TransactionExecution transaction) {
-        AbortedTransactions checks = CURRENT.get();
+        AbortedTransactions checks = ofThisThread();
         if (checks != null && !transaction.isReadOnly() && !transaction.isNested()) {
             checks.check(transaction);
         }

@@ -34,7 +34,7 @@ import org.springframework.scheduling.annotation.Async;
  */
 final class ListenerProxy {
     /** Carries a call to the next proxy. Within a proxy it is an attribute of the invocation, which advice may take to another thread. */
-    private static final ThreadLocal<@Nullable ListenerCall> ARRIVING = new ThreadLocal<>();
+    private static final ScopedValue<@Nullable ListenerCall> ARRIVING = ScopedValue.newInstance();
 
     private static final String ATTRIBUTE = ListenerCall.class.getName();
 
@@ -176,13 +176,11 @@ final class ListenerProxy {
 
     /** Runs {@code next}, and gives {@code call} to the first advised listener method that it calls. */
     static @Nullable Object carrying(@Nullable ListenerCall call, ListenerCall.Continuation next) throws Throwable {
-        ListenerCall before = ARRIVING.get();
-        ARRIVING.set(call);
-        try {
-            return next.proceed();
-        } finally {
-            ARRIVING.set(before);
-        }
+        return ScopedValue.where(ARRIVING, call).call(next::proceed);
+    }
+
+    private static @Nullable ListenerCall arriving() {
+        return ARRIVING.isBound() ? ARRIVING.get() : null;
     }
 
     private static @Nullable ListenerCall callOf(MethodInvocation invocation) {
@@ -197,7 +195,7 @@ final class ListenerProxy {
 
         @Override
         public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-            ListenerCall call = this == ENTER ? ARRIVING.get() : callOf(invocation);
+            ListenerCall call = this == ENTER ? arriving() : callOf(invocation);
             if (call == null) {
                 return invocation.proceed();
             }

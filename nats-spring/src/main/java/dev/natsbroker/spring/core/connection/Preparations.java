@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * overtake its own subscriptions. Thread-safe.
  */
 public final class Preparations {
-    private static final ThreadLocal<Boolean> PREPARES = new ThreadLocal<>();
+    private static final ScopedValue<Boolean> PREPARES = ScopedValue.newInstance();
 
     private final Duration limit;
     private final Set<CountDownLatch> pending = ConcurrentHashMap.newKeySet();
@@ -30,11 +30,9 @@ public final class Preparations {
         CountDownLatch over = new CountDownLatch(1);
         pending.add(over);
         return work -> {
-            PREPARES.set(true);
             try {
-                work.run();
+                ScopedValue.where(PREPARES, true).run(work);
             } finally {
-                PREPARES.remove();
                 pending.remove(over);
                 over.countDown();
             }
@@ -47,7 +45,7 @@ public final class Preparations {
     }
 
     public void await() {
-        if (pending.isEmpty() || PREPARES.get() != null) {
+        if (pending.isEmpty() || PREPARES.isBound()) {
             return;
         }
         try {

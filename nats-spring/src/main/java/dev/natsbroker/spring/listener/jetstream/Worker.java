@@ -7,7 +7,6 @@ import dev.natsbroker.spring.core.CallPublishes;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerCounters;
-import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.handling.Counters;
 import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
 import dev.natsbroker.spring.listener.jetstream.handling.DeliveryQueue;
@@ -175,11 +174,17 @@ final class Worker implements Runnable {
     public void run() {
         thread = Thread.currentThread();
         context = ThreadContext.capture();
-        NatsListenerContainer before = CurrentHandler.enter(observer.container());
-        aborted.beginChecks();
-        if (acknowledges) {
-            publishes.begin();
+        ScopedValue.Carrier scope = aborted.addTo(CurrentHandler.of(observer.container()));
+        try {
+            (acknowledges ? publishes.addTo(scope) : scope).run(this::handleAll);
+        } finally {
+            scope.run(this::awaitPublishes);
+            thread = null;
+            listener.ended();
         }
+    }
+
+    private void handleAll() {
         try {
             if (batchHandler == null) {
                 handleMessages();
@@ -190,12 +195,6 @@ final class Worker implements Runnable {
             Thread.currentThread().interrupt();
         } finally {
             acknowledgeTogether();
-            publishes.end();
-            awaitPublishes();
-            aborted.endChecks();
-            CurrentHandler.leave(before);
-            thread = null;
-            listener.ended();
         }
     }
 
@@ -280,13 +279,15 @@ final class Worker implements Runnable {
             Throwable failure = made.failure();
             deliveries.forEach(delivery -> settle(delivery, failure));
         } else if (!deliveries.isEmpty()) {
-            publishing.add(made, deliveries, this::settleLater);
+            publishing.add(
+                    made,
+                    deliveries,
+                    (held, failure) -> CurrentHandler.of(observer.container()).run(() -> settleLater(held, failure)));
         }
     }
 
     /** Runs on any thread, and so leaves alone the acknowledgements that the worker gathers. */
     private void settleLater(List<ListenerDelivery> deliveries, @Nullable Throwable failure) {
-        NatsListenerContainer before = CurrentHandler.enter(observer.container());
         try {
             for (ListenerDelivery delivery : deliveries) {
                 if (failure == null) {
@@ -303,8 +304,6 @@ final class Worker implements Runnable {
             }
         } catch (RuntimeException e) {
             log.warn("Listener '{}' could not settle {}: it will be redelivered", settings.id(), deliveries.get(0), e);
-        } finally {
-            CurrentHandler.leave(before);
         }
     }
 

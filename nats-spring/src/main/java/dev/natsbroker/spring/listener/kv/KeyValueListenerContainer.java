@@ -17,7 +17,6 @@ import dev.natsbroker.spring.listener.ListenerExecutionException;
 import dev.natsbroker.spring.listener.ListenerHandler;
 import dev.natsbroker.spring.listener.ListenerInvoker;
 import dev.natsbroker.spring.listener.ListenerState;
-import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.StartupFailurePolicy;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.result.Results;
@@ -225,16 +224,20 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
     private void call(Run running, BucketMessage message) {
         counters.countReceived();
         ThreadContext context = ThreadContext.beforeCall();
-        NatsListenerContainer before = CurrentHandler.enter(this);
+        try {
+            CurrentHandler.of(this).run(() -> handle(running, message));
+        } finally {
+            context.restore();
+        }
+    }
+
+    private void handle(Run running, BucketMessage message) {
         try {
             SchemaWait.run(() -> invoke(message), () -> !running.isStopped());
             counters.countProcessed();
         } catch (Throwable e) { // including errors: the watch must continue
             counters.countFailed();
             report(message, e);
-        } finally {
-            CurrentHandler.leave(before);
-            context.restore();
         }
     }
 

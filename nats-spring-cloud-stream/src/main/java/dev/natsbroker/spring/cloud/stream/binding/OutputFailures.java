@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.cloud.stream.binding;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Propagates the failure of an output binding to the input that is being handled on the same thread. The channels of a reactive function do
@@ -9,27 +9,26 @@ import java.util.List;
  */
 public final class OutputFailures {
 
-    private static final ThreadLocal<List<RuntimeException>> NOTED = new ThreadLocal<>();
+    private static final ScopedValue<AtomicReference<@Nullable RuntimeException>> FIRST = ScopedValue.newInstance();
 
     private OutputFailures() {}
 
     /** Runs {@code sending}, and then throws the first failure that was recorded meanwhile. */
     public static void rethrowFrom(Runnable sending) {
-        List<RuntimeException> failures = new ArrayList<>(0);
-        NOTED.set(failures);
-        try {
-            sending.run();
-        } finally {
-            NOTED.remove();
-        }
-        if (!failures.isEmpty()) {
-            throw failures.get(0);
+        AtomicReference<@Nullable RuntimeException> first = new AtomicReference<>();
+        ScopedValue.where(FIRST, first).run(sending);
+        RuntimeException failure = first.get();
+        if (failure != null) {
+            throw failure;
         }
     }
 
     /** Records a failure. Returns false and does nothing unless this thread is inside {@link #rethrowFrom}. */
     public static boolean note(RuntimeException failure) {
-        List<RuntimeException> failures = NOTED.get();
-        return failures != null && failures.add(failure);
+        if (!FIRST.isBound()) {
+            return false;
+        }
+        FIRST.get().compareAndSet(null, failure);
+        return true;
     }
 }
