@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Times requests out as {@link CompletableFuture#orTimeout} does, which wakes the JDK's timer thread for each. Most requests have their reply
- * within a few milliseconds, so only those that are still open at the next sweep get a timer. Thread-safe.
+ * Times requests out as {@link CompletableFuture#orTimeout} does. That hands each timer and its cancellation to the JDK's timer thread, which on
+ * Java 25 adds a sixth to the processor time of a request. Most requests have their reply within a few milliseconds, so only those that are still
+ * open at the next sweep get a timer. Thread-safe.
  */
 public final class RequestTimeouts {
     private static final NatsClock CLOCK = NatsClock.system();
