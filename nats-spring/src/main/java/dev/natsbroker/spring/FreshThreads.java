@@ -1,5 +1,9 @@
 package dev.natsbroker.spring;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
@@ -24,6 +28,22 @@ public final class FreshThreads extends CustomizableThreadFactory {
                         .priority(getThreadPriority())
                         .daemon(isDaemon()),
                 work);
+    }
+
+    /** Runs a task that only starts threads after a delay. They get the class loader of the caller, rather than that of the JDK's timer. */
+    public static void startLater(Duration delay, Runnable starting) {
+        ClassLoader classes = Thread.currentThread().getContextClassLoader();
+        Executor onTimer = CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
+        onTimer.execute(() -> {
+            Thread timer = Thread.currentThread();
+            ClassLoader before = timer.getContextClassLoader();
+            timer.setContextClassLoader(classes);
+            try {
+                starting.run();
+            } finally {
+                timer.setContextClassLoader(before);
+            }
+        });
     }
 
     public static Thread unstarted(Thread.Builder builder, Runnable work) {

@@ -1,6 +1,5 @@
 package dev.natsbroker.autoconfigure.client;
 
-import dev.natsbroker.spring.FreshVirtualThreads;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -14,11 +13,9 @@ import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.thread.Threading;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
 
 /** Configuration for converters and templates. Lazy, because an application that only has listeners needs no templates. */
 @Configuration(proxyBeanMethods = false)
@@ -30,14 +27,13 @@ class NatsTemplatesConfiguration {
             PayloadConverters converters,
             ObjectProvider<ObservationRegistry> registry,
             ObjectProvider<SendObservationConvention> convention,
-            NatsProperties properties,
-            Environment environment) {
+            NatsProperties properties) {
         return new TemplateAssembly(
                 converters,
                 registry.getIfUnique(() -> ObservationRegistry.NOOP),
                 convention.getIfUnique(),
                 properties.getObservation().sampling(),
-                Threading.VIRTUAL.isActive(environment) ? new FreshVirtualThreads("nats-reply-") : new ReplyThreads());
+                new ReplyThreads());
     }
 
     @Bean

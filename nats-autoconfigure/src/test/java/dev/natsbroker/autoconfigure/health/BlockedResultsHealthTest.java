@@ -27,7 +27,7 @@ class BlockedResultsHealthTest {
     private static final int READS = 250;
 
     @Test
-    void shouldCheckHealthWhileAllThreadsForResultsAreBlocked() {
+    void shouldCheckHealthWhileResultsAreBlocked() {
         NATS.contextRunner()
                 .withBean(Worker.class)
                 .withPropertyValues(
@@ -45,7 +45,7 @@ class BlockedResultsHealthTest {
                         for (int i = 0; i < READS; i++) {
                             bucket.get("key").subscribe(value -> database.acquireUninterruptibly());
                         }
-                        await().until(() -> database.getQueueLength() >= 200);
+                        await().until(() -> database.getQueueLength() == READS);
 
                         // as Spring Boot calls it in a WebFlux application
                         Mono<Status> status = Mono.fromCallable(indicator::health)

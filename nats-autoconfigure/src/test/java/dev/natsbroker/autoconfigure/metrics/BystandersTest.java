@@ -283,7 +283,7 @@ class BystandersTest {
             case THREADS_FOR_RESULTS -> {
                 keyValue.bucket("slow", byte[].class).put("b", new byte[1]);
                 start(400, () -> values("slow").get("b").doOnNext(value -> blockForAStep()));
-                yield () -> held.size() >= 200 && tasksWait();
+                yield () -> held.size() == 400;
             }
             case THREADS_FOR_REPLIES -> {
                 for (int n = 0; n < 100; n++) {
@@ -405,18 +405,16 @@ class BystandersTest {
         small.await();
         assertThat(jetStream.publish("healthy", "text").getSeqno()).isEqualTo(6);
         assertThat(core.requestAsync("echo", "text", String.class).get()).isEqualTo("text");
-        if (limit != Limit.THREADS_FOR_RESULTS) {
-            if (limit == Limit.THREADS_FOR_WRITES) {
-                values.put("b", new byte[1]);
-            } else {
-                values("healthy").put("b", new byte[1]).block();
-            }
-            assertThat(Flux.range(0, 300)
-                            .flatMap(n -> values("healthy").get("b"))
-                            .count()
-                            .block())
-                    .isEqualTo(300);
+        if (limit == Limit.THREADS_FOR_WRITES) {
+            values.put("b", new byte[1]);
+        } else {
+            values("healthy").put("b", new byte[1]).block();
         }
+        assertThat(Flux.range(0, 300)
+                        .flatMap(n -> values("healthy").get("b"))
+                        .count()
+                        .block())
+                .isEqualTo(300);
         return true;
     }
 

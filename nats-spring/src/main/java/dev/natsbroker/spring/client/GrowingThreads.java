@@ -4,7 +4,6 @@ import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.OneLineLogger;
 import java.time.Duration;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
@@ -14,9 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
 /**
- * Runs tasks that may block, on as few threads as possible. Those suffice while they make progress, so a burst of tasks does not create a thread
+ * Runs tasks that may block, on as few platform threads as possible. Those suffice while they make progress, so a burst of tasks does not create a thread
  * for each. If tasks are queued and none has started for a while, all threads are assumed to be blocked, possibly on a task in this queue, and
  * their number is doubled. Up to a limit, the same happens if they start few tasks. Threads terminate when idle. Thread-safe.
+ *
+ * <p>Design note: this is for what sends, acknowledges or has a timeout. A virtual thread that has waited, for a response or for a lock, goes on
+ * only when a carrier is free, and meanwhile holds up the platform threads behind it in the queue of that lock.
  */
 public final class GrowingThreads implements Executor {
     private static final Logger log = OneLineLogger.of(GrowingThreads.class);
@@ -55,8 +57,8 @@ public final class GrowingThreads implements Executor {
         this.stall = stall;
     }
 
-    /** For the application's code, any amount of which may block. */
-    public static GrowingThreads forCallbacks() {
+    /** For tasks of which any number may block. */
+    public static GrowingThreads unlimited() {
         return new GrowingThreads(Math.max(4, PROCESSORS), Integer.MAX_VALUE, Duration.ofMillis(10));
     }
 
@@ -131,8 +133,7 @@ public final class GrowingThreads implements Executor {
     private void watch() {
         if (watched.compareAndSet(false, true)) {
             int before = begun.get();
-            CompletableFuture.delayedExecutor(stall.toNanos(), TimeUnit.NANOSECONDS, threads::start)
-                    .execute(() -> relieve(before));
+            FreshThreads.startLater(stall, () -> threads.start(() -> relieve(before)));
         }
     }
 

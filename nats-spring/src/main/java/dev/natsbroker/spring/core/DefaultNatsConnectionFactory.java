@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsScheduler;
 import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.client.ClientOptions;
+import dev.natsbroker.spring.client.GrowingThreads;
 import dev.natsbroker.spring.client.SocketCheck;
 import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.client.producer.Producers;
@@ -63,7 +64,10 @@ public final class DefaultNatsConnectionFactory
     private final DeniedSubjects denied = new DeniedSubjects(this::getClock);
     private final ConnectionCloser closer;
     private final CurrentConnection current;
-    private final Executor continuations = new ReplyThreads();
+
+    /** Starts listeners and declares streams, for which the first calls on a connection wait. */
+    private final Executor continuations = GrowingThreads.unlimited();
+
     private final Preparations preparations;
     private final DeferredCommands deferred = new DeferredCommands();
     private final ReactiveConsumers reactiveConsumers = new ReactiveConsumers();

@@ -27,6 +27,10 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
     private final NatsConnectionFactory connections;
     private final SendObservations observations;
     private final Executor continuations;
+
+    /** The thread that completes a listener's publish also acknowledges its message, which must not wait for a carrier. */
+    private final Executor inListeners;
+
     private final Timeouts blocking;
     private final PausedKeys pausedKeys = new PausedKeys();
     private final KeyPolicy continuing = new KeyPolicy.Fixed(pausedKeys, KeyPolicy.Pause.NONE);
@@ -41,6 +45,7 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
         this.connections = connections;
         this.observations = observations;
         this.continuations = continuations;
+        this.inListeners = continuations instanceof ReplyThreads own ? own.onPlatform() : continuations;
         this.blocking = Timeouts.of(timeout);
         this.asynchronous = blocking;
     }
@@ -145,7 +150,7 @@ final class StreamSender implements DefaultStreamMessageSpec.Sender {
                 ? plainFuture(call)
                 : new KeyedFuture<>(pausedKeys, call == null ? null : call.failures());
         KeyPolicy policy = future instanceof KeyedFuture<PublishAck> keyed ? keyed.policy() : policyOf(spec);
-        producer.publishAsync(message, continuations, policy, outcome -> {
+        producer.publishAsync(message, call == null ? continuations : inListeners, policy, outcome -> {
             if (outcome instanceof PublishOutcome.Stored stored) {
                 try {
                     observation.stop();

@@ -110,7 +110,7 @@ final class PublishCalls {
             Outcome outcome = new Outcome(call, actual, new AtomicBoolean());
             CompletableFuture<? extends T> publish = source.doOnSuccess(ack -> outcome.report(null))
                     .doOnError(outcome::report)
-                    .doOnCancel(outcome::cancelled)
+                    .doOnCancel(() -> outcome.report(null))
                     .contextWrite(actual.currentContext())
                     .toFuture();
             Mono.fromFuture(publish, true)
@@ -130,13 +130,7 @@ final class PublishCalls {
                 }
             }
 
-            /** The last answer settles the listener's message, which must not block a thread of Reactor. */
-            void cancelled() {
-                if (isReported.compareAndSet(false, true)) {
-                    ReactiveThreads.SUBSCRIBERS.execute(() -> answer(null));
-                }
-            }
-
+            /** The last answer settles the listener's message, which must neither block a thread of Reactor nor wait for a carrier. */
             private void answer(@Nullable Throwable failure) {
                 ObservedFuture<?> future = call.newFuture();
                 if (failure != null && !dropsErrors(subscriber)) {
@@ -146,7 +140,7 @@ final class PublishCalls {
                         ? (RuntimeException) failure
                         : new NatsException("A publish has failed: " + failure, failure);
                 if (call.answer(future, unchecked)) {
-                    call.finish();
+                    ReactiveThreads.SUBSCRIBERS.execute(call::finish);
                 }
             }
         }

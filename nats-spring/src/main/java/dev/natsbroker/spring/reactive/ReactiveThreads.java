@@ -2,6 +2,7 @@ package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.GrowingThreads;
+import dev.natsbroker.spring.core.ReplyThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -18,15 +19,20 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * The threads of the reactive templates, which use none of Reactor's shared schedulers. Each kind of work has its own limit, so that it delays no
- * other kind. Threads start on demand, and end when they are idle.
+ * other kind. Threads start on demand, and end when they are idle. Only the application's code runs on virtual threads; {@link GrowingThreads}
+ * says why.
  */
 final class ReactiveThreads {
     private static final int CALLS_MAX = 10 * Math.max(2, Runtime.getRuntime().availableProcessors());
 
-    private static final int RESULTS_MAX = 200;
+    /** Results that compute would otherwise get a platform thread each. */
+    private static final int RESULTS_WITHOUT_CARRIER_MAX = 200;
 
-    /** Runs the application's code for subscriptions, which may block. It grows while its threads are blocked. */
-    static final GrowingThreads SUBSCRIBERS = GrowingThreads.forCallbacks();
+    /** Publishes in turn, and runs the subscribers of consumers, between whose calls it pulls and acknowledges. It grows while its threads are blocked. */
+    static final GrowingThreads SUBSCRIBERS = GrowingThreads.unlimited();
+
+    /** Runs the application's code that supplies an upload. */
+    static final ReplyThreads CONTENTS = new ReplyThreads(SUBSCRIBERS);
 
     /** Hands messages to the client library, which blocks only while a connection's outgoing queue is full. */
     static final GrowingThreads SENDS = SUBSCRIBERS.sibling(1, CALLS_MAX, Duration.ofMillis(100));
@@ -44,10 +50,12 @@ final class ReactiveThreads {
     static final GrowingThreads LISTINGS = SUBSCRIBERS.sibling(CALLS_MAX, 10 * CALLS_MAX, Duration.ofSeconds(1));
 
     /** Runs the application's code for the results of single calls, of which any number may be waiting. */
-    private static final GrowingThreads RESULTS = SUBSCRIBERS.sibling(
-            Math.min(RESULTS_MAX, Math.max(4, Runtime.getRuntime().availableProcessors())),
-            RESULTS_MAX,
-            Duration.ofMillis(10));
+    private static final ReplyThreads RESULTS = new ReplyThreads(SUBSCRIBERS.sibling(
+            Math.clamp(Runtime.getRuntime().availableProcessors(), 4, RESULTS_WITHOUT_CARRIER_MAX),
+            RESULTS_WITHOUT_CARRIER_MAX,
+            Duration.ofMillis(10)));
+
+    private static final Scheduler RESULT_SIGNALS = Schedulers.fromExecutor(RESULTS, true);
 
     /** For signals that belong to a subscription. Its workers are serial. */
     static final Scheduler SIGNALS = Schedulers.fromExecutor(SUBSCRIBERS, true);
@@ -56,9 +64,10 @@ final class ReactiveThreads {
 
     /** The number of tasks that wait for a thread of a kind with a limit. */
     static int waiting() {
-        return Stream.of(SENDS, SETUP, CALLS, DOWNLOADS, LISTINGS, RESULTS)
-                .mapToInt(GrowingThreads::waiting)
-                .sum();
+        return RESULTS.waiting()
+                + Stream.of(SENDS, SETUP, CALLS, DOWNLOADS, LISTINGS)
+                        .mapToInt(GrowingThreads::waiting)
+                        .sum();
     }
 
     /** Emits the result of a blocking call to the application; empty if it is null. */
@@ -77,28 +86,19 @@ final class ReactiveThreads {
 
     /** Emits the result of a single call to the application. */
     static <R> Mono<R> result(Mono<R> call) {
-        ResultTask assembler = ResultTask.current();
-        return Mono.defer(() -> call.publishOn(results(assembler)));
+        return call.publishOn(RESULT_SIGNALS);
     }
 
     /** The same for a call whose result arrives in pieces. */
     static <R> Flux<R> result(Flux<R> call, int prefetch) {
-        ResultTask assembler = ResultTask.current();
-        return Flux.defer(() -> call.publishOn(results(assembler), prefetch));
-    }
-
-    /** A task that blocks on a call may have left the subscription to another thread, for example after a delay. */
-    private static Scheduler results(@Nullable ResultTask assembler) {
-        ResultTask subscriber = ResultTask.current();
-        return Schedulers.fromExecutor(ResultTask.executor(RESULTS, subscriber == null ? assembler : subscriber), true);
+        return call.publishOn(RESULT_SIGNALS, prefetch);
     }
 
     /** Emits on the executor's thread. A cancellation does not interrupt the call, and discards its failure. */
     static <R> Mono<R> on(Executor executor, Callable<? extends @Nullable R> call) {
         return Mono.fromFuture(() -> {
             CompletableFuture<R> result = new CompletableFuture<>();
-            // The function of an update may block on another call.
-            executor.execute(new ResultTask(Schedulers.onSchedule(() -> complete(result, call)), null));
+            executor.execute(Schedulers.onSchedule(() -> complete(result, call)));
             return result;
         });
     }

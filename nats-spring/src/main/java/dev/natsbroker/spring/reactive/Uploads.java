@@ -33,7 +33,7 @@ record Uploads(AsyncObjectBucket bucket) {
         Chunks chunks = new Chunks();
         Flux<byte[]> bytes =
                 Flux.from(content).map(Uploads::takeBytes).doOnDiscard(DataBuffer.class, DataBufferUtils::release);
-        return new SerialRequests<>(bytes, ReactiveThreads.SUBSCRIBERS) // the content may block
+        return new SerialRequests<>(bytes, ReactiveThreads.CONTENTS) // the content may block
                 .onErrorMap(Uploads::isWrapped, upload::sourceFailed)
                 .concatMapIterable(chunks::add, DEMAND)
                 .concatWith(Mono.fromSupplier(chunks::rest).filter(rest -> rest.length > 0))

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,24 @@ class ReplyThreadsTest {
     }
 
     @Test
-    void shouldNotMakeAThreadForEachTaskOfABurst() throws Exception {
+    void shouldStartThreadsWithTheClassLoaderButNoValueOfTheCaller() throws Exception {
+        ClassLoader classes = new ClassLoader(getClass().getClassLoader()) {};
+        InheritableThreadLocal<String> tenant = new InheritableThreadLocal<>();
+        FutureTask<List<Object>> seen =
+                new FutureTask<>(() -> List.of(Thread.currentThread().getContextClassLoader(), "" + tenant.get()));
+        Thread caller = Thread.ofPlatform().unstarted(() -> {
+            tenant.set("first");
+            threads.execute(seen);
+        });
+        caller.setContextClassLoader(classes);
+
+        caller.start();
+
+        assertThat(seen.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).containsExactly(classes, "null");
+    }
+
+    @Test
+    void shouldNotMakeAPlatformThreadForEachTaskOfABurst() throws Exception {
         Set<Thread> used = ConcurrentHashMap.newKeySet();
         int tasks = 100_000;
         CountDownLatch done = new CountDownLatch(tasks);
@@ -45,7 +63,10 @@ class ReplyThreadsTest {
             });
         }
         assertThat(done.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        assertThat(used).hasSizeLessThan(BLOCKED).allMatch(Thread::isDaemon);
+        assertThat(used)
+                .allMatch(Thread::isDaemon)
+                .filteredOn(thread -> !thread.isVirtual())
+                .hasSizeLessThan(BLOCKED);
     }
 
     @Test

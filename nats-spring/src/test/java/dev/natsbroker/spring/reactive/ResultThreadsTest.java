@@ -26,7 +26,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The results of single calls share 200 threads. */
+/** Any number of operators may block on the results of single calls. */
 @Tag("full")
 class ResultThreadsTest {
     @RegisterExtension
@@ -46,7 +46,7 @@ class ResultThreadsTest {
         keyValue.bucket("numbers", Integer.class).put("a", 1);
     }
 
-    /** Blocks every thread for results, runs {@code meanwhile}, and then lets each operator block on a call of its own. */
+    /** Blocks 2,000 operators, runs {@code meanwhile}, and then lets each operator block on a call of its own. */
     private static void blockAll(Runnable meanwhile, IntFunction<Mono<?>> inner) {
         Semaphore gate = new Semaphore(0);
         AtomicInteger entered = new AtomicInteger();
@@ -61,9 +61,8 @@ class ResultThreadsTest {
                 .count()
                 .toFuture();
         try {
-            await().until(() -> entered.get() >= 200);
+            await().until(() -> entered.get() == 2_000);
             meanwhile.run();
-            assertThat(entered).hasValue(200);
         } finally {
             gate.release(2_000);
         }
@@ -73,6 +72,11 @@ class ResultThreadsTest {
     @Test
     void shouldServeSubscriptionsWhileAllAreBlocked() {
         blockAll(() -> assertThat(numbers.watch(List.of("a")).blockFirst(LIMIT)).isNotNull(), Mono::just);
+    }
+
+    @Test
+    void shouldDeliverOtherResultsWhileAllAreBlocked() {
+        blockAll(() -> assertThat(numbers.get("a").block(LIMIT)).isEqualTo(1), Mono::just);
     }
 
     @ParameterizedTest

@@ -110,7 +110,11 @@ final class Completions {
             if (begun.get() < completions.size() - 1) {
                 submitSuccessor();
             }
-            completeAll(isShareable(executor) ? ThreadContext.beforeCall() : null);
+            if (executor instanceof UnboundedExecutor) {
+                completeAll(ThreadContext.EMPTY); // a new virtual thread would have to find that out first
+            } else {
+                completeAll(isShareable(executor) ? ThreadContext.beforeCall() : null);
+            }
         }
 
         /** Few callers block, and a second thread would only compete for the outcomes. */
