@@ -69,8 +69,7 @@
 
     <!-- Libraries. What the Spring Boot BOM manages is not repeated here. -->
     <spring-boot.version>4.2.1</spring-boot.version>
-    <!-- 2.27.0 refuses queue groups with a dot: those of applications, and that of MaxDeliveriesWatch, which instances of 0.9.0 share. -->
-    <jnats.version>2.26.4</jnats.version>
+    <jnats.version>2.27.0</jnats.version>
     <hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
     <!-- Of the later versions, the modules for events cannot be downloaded from the repository that we build with. -->
     <spring-modulith.version>2.1.1</spring-modulith.version>

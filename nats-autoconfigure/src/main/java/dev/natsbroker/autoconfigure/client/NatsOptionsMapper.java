@@ -61,6 +61,8 @@ final class NatsOptionsMapper {
         TrustTrackingBuilder options = new TrustTrackingBuilder();
         // The library sends subjects as UTF-8 in any case, but would garble those that it receives.
         options.supportUTF8Subjects();
+        // The starter verifies names itself, and leaves an application's own context alone unless this is set again.
+        options.tlsVerifyHostname(false);
         mapOtherOptions(options);
         mapProperties(options);
         mapReconnect(options);
@@ -212,12 +214,11 @@ final class NatsOptionsMapper {
                 .reconnectBufferSize(reconnect.getBufferSize().toBytes());
     }
 
-    /** With a jitter of 0 the client library (2.26.3) fails in the middle of reconnecting, and never connects again. */
     private static Duration jitter(String property, Duration value) {
         if (value.isNegative()) {
             throw new InvalidNatsPropertiesException(property, value.toString(), "must not be negative", null);
         }
-        return value.isZero() ? Duration.ofNanos(1) : value;
+        return value;
     }
 
     private void mapServers(Options.Builder options) {
@@ -314,7 +315,9 @@ final class NatsOptionsMapper {
     private void mapSsl(Options.Builder options) {
         NatsConnectionProperties.Ssl ssl = properties.getSsl();
         SslBundle bundle = details.getSslBundle();
-        if (bundle != null || ssl.isEnabled() || ssl.isTlsFirst()) {
+        boolean hasSecureUrl =
+                details.getServers().stream().anyMatch(url -> url.strip().matches("(?i)(wss|tls|opentls)://.*"));
+        if (bundle != null || ssl.isEnabled() || ssl.isTlsFirst() || hasSecureUrl) {
             requireNoPlainWebSocket();
         }
         if (bundle != null) {
@@ -334,7 +337,7 @@ final class NatsOptionsMapper {
                         "servers",
                         Secrets.hideInAddress(server),
                         "ws:// is never encrypted, and the connection has TLS settings; write wss://, or remove ssl.enabled,"
-                                + " ssl.bundle and ssl.tls-first",
+                                + " ssl.bundle, ssl.tls-first and the URLs with TLS",
                         null);
             }
         }

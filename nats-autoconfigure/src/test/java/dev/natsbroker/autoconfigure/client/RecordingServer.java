@@ -119,9 +119,11 @@ final class RecordingServer implements AutoCloseable {
         client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(UTF_8));
     }
 
-    private static void sendInfo(Socket client, List<String> announced) throws IOException {
+    private void sendInfo(Socket client, List<String> announced) throws IOException {
         String urls = announced.stream().map(url -> '"' + url + '"').collect(Collectors.joining(","));
-        String info = "INFO {\"server_id\":\"A\",\"version\":\"2.15.0\",\"proto\":1,\"max_payload\":1048576,"
+        // From 2.12 on, a server always sends a second INFO, and jnats waits for it.
+        String version = announcedOverTls.isEmpty() ? "2.11.0" : "2.15.0";
+        String info = "INFO {\"server_id\":\"A\",\"version\":\"" + version + "\",\"proto\":1,\"max_payload\":1048576,"
                 + "\"headers\":true,\"tls_required\":true,\"connect_urls\":[" + urls + "]}\r\n";
         client.getOutputStream().write(info.getBytes(UTF_8));
     }

@@ -432,11 +432,16 @@ class ServerNameTest {
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("wss://"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", ",wss://nats.test:1"})
-    void shouldUseAPlainWebSocketWithoutATlsSetting(String others) {
-        application("nats.servers=" + plainWebSocket() + others, "nats.ssl.bundle=", "nats.options.norandomize=true")
+    @Test
+    void shouldUseAPlainWebSocketWithoutATlsSetting() {
+        application("nats.servers=" + plainWebSocket(), "nats.ssl.bundle=")
                 .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void shouldRefuseAPlainWebSocketBesideASecureOneWithoutWaitingForTheConnection() {
+        application("nats.servers=ws://nats.test:1,wss://nats.test:1", "nats.ssl.bundle=", "nats.startup=background")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("write wss://"));
     }
 
     private String plainWebSocket() {
@@ -584,6 +589,43 @@ class ServerNameTest {
                 .run(context -> assertThat(
                                 context.getBean(Connection.class).getOptions().getSslContext())
                         .isSameAs(own));
+    }
+
+    @Test
+    void shouldLetJnatsVerifyWithAnOwnContextIfToldTo() throws IOException {
+        RecordingServer server = server("other");
+
+        customized(
+                        application("nats.test", server),
+                        (name, options) ->
+                                options.sslContext(TRUST.createSslContext()).tlsVerifyHostname(true))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("not issued for nats.test"));
+
+        assertThat(server.logins).isEmpty();
+    }
+
+    @Test
+    void shouldRequireTheServerNameOfJnatsInsteadOfTheHost() throws IOException {
+        RecordingServer server = server("other");
+
+        assertLogsIn(
+                application("nats.test", server).withPropertyValues("nats.options.tls.server.name=other.test"), server);
+        assertRefuses(
+                application("other.test", server).withPropertyValues("nats.options.tls.server.name=nats.test"), server);
+    }
+
+    @Test
+    void shouldGiveTheLoginOfAUrlToAnAnnouncedServerWithAnEscapedName() throws IOException {
+        RecordingServer first = server("names");
+        RecordingServer second = server("names");
+        first.announceOverTls("nats_1:" + second.port());
+
+        application("shop:s3cret@nats.test", first).run(context -> {
+            first.close();
+
+            await().until(() -> second.logins.size() == 1);
+            assertThat(second.logins.get(0)).contains("s3cret");
+        });
     }
 
     @Test

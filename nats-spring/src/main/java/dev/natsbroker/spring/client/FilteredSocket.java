@@ -1,12 +1,15 @@
 package dev.natsbroker.spring.client;
 
+import dev.natsbroker.spring.client.wire.AnnouncementReader;
 import dev.natsbroker.spring.client.wire.InboundFilter;
 import dev.natsbroker.spring.client.wire.OutboundFilter;
+import io.nats.client.Connection;
 import io.nats.client.Options;
 import io.nats.client.impl.SocketDataPort;
 import io.nats.client.impl.SocketDataPortWithWriteTimeout;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,7 @@ public class FilteredSocket extends SocketDataPort {
         super.afterConstruct(options);
         filter = InboundFilter.of(super::read, options);
         outbound = new OutboundFilter(super::write);
+        showAnnouncements(options, () -> connection);
     }
 
     boolean hasFilters() {
@@ -43,6 +47,12 @@ public class FilteredSocket extends SocketDataPort {
         Objects.requireNonNull(outbound).write(bytes, length);
     }
 
+    private static void showAnnouncements(Options options, Supplier<Connection> connection) {
+        if (options.getServerPool() instanceof AnnouncementReader pool) {
+            pool.readFrom(options, () -> connection.get().getServerInfo().getConnectURLs());
+        }
+    }
+
     /** The same for options with a socket write timeout, which they have by default. */
     public static class WithWriteTimeout extends SocketDataPortWithWriteTimeout {
         private @Nullable OutboundFilter outbound;
@@ -56,6 +66,7 @@ public class FilteredSocket extends SocketDataPort {
             super.afterConstruct(options);
             filter = InboundFilter.of(super::read, options);
             outbound = new OutboundFilter(super::write);
+            showAnnouncements(options, () -> connection);
         }
 
         boolean hasFilters() {

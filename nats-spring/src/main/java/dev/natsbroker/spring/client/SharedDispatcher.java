@@ -26,7 +26,7 @@ public final class SharedDispatcher {
         forgetIfClosed(connection);
         Subscription subscription = queueGroup == null
                 ? dispatcher.subscribe(subject, handler)
-                : dispatcher.subscribe(subject, queueGroup, handler);
+                : dispatcher.subscribe(subject, QueueGroups.forClient(connection, queueGroup), handler);
         return () -> {
             try {
                 dispatcher.unsubscribe(subscription);

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.FreshDispatchers;
+import dev.natsbroker.spring.client.QueueGroups;
 import dev.natsbroker.spring.core.SubscriptionPermission;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import io.nats.client.Connection;
@@ -53,7 +54,10 @@ final class CoreSubscription {
             if (queue == null) {
                 dispatcher.subscribe(pattern.subject(), message -> receiver.accept(message, pattern));
             } else {
-                dispatcher.subscribe(pattern.subject(), queue, message -> receiver.accept(message, pattern));
+                dispatcher.subscribe(
+                        pattern.subject(),
+                        QueueGroups.forClient(connection, queue),
+                        message -> receiver.accept(message, pattern));
             }
         }
     }

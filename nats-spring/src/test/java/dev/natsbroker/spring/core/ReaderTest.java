@@ -60,7 +60,7 @@ public class ReaderTest {
 
     @Test
     void shouldReplaceAReaderThatHasFailed() throws Exception {
-        IllegalArgumentException fault = new IllegalArgumentException("unforeseen");
+        Error fault = new Error("unforeseen"); // jnats reconnects by itself after an exception
 
         assertReplacedAfter(() -> {
             throw fault;

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.client.dial;
 
+import dev.natsbroker.spring.client.wire.AnnouncementReader;
 import io.nats.client.Options;
 import io.nats.client.ServerPool;
 import io.nats.client.impl.NatsServerPool;
@@ -9,10 +10,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -21,16 +24,19 @@ import org.jspecify.annotations.Nullable;
  * The servers of one connection, and the names that the one being tried may prove. The application's pool, or else that of jnats, still chooses
  * the server. Thread-safe.
  */
-final class DialingPool implements ServerPool {
+final class DialingPool implements ServerPool, AnnouncementReader {
     private final @Nullable ServerPool ofApplication;
     private final ServerPool servers;
     private final @Nullable NameCheck check;
     /** The hosts that only a greeting has named. It precedes TLS, so anybody on the way may have written it. */
     private final Set<String> unconfirmed = ConcurrentHashMap.newKeySet();
 
+    /** Keeps a greeting from replacing a later announcement. */
+    private final ReentrantLock lock = new ReentrantLock();
+
     private volatile @Nullable Options options;
     private volatile @Nullable Attempt attempt;
-    /** The name that a server has proved last. The addresses that it announces may prove it too, and get it as SNI. */
+    /** The name that a server has proved last. The addresses that it announces may prove it too. */
     private volatile @Nullable String provenName;
 
     private volatile @Nullable NameMismatchException mismatch;
@@ -71,20 +77,67 @@ final class DialingPool implements ServerPool {
     }
 
     @Override
-    public boolean acceptDiscoveredUrls(List<String> discovered) {
-        List<String> urls = discovered.stream().map(ServerUrls::forClient).toList();
+    @SuppressWarnings("ReferenceEquality")
+    public void readFrom(Options ofConnection, Supplier<List<String>> announced) {
         Attempt current = attempt;
-        if (current == null || !options().isTLSRequired()) {
-            return servers.acceptDiscoveredUrls(urls);
+        if (current != null && ofConnection == options) {
+            current.announced = announced;
         }
-        return current.announces(parsed(urls));
+    }
+
+    @Override
+    public boolean acceptDiscoveredUrls(List<String> discovered) {
+        return acceptDiscoveredUrls(discovered, null);
+    }
+
+    /** With TLS, jnats passes on only what has come after the handshake. It leaves out the names that need an escape. */
+    @Override
+    public boolean acceptDiscoveredUrls(List<String> discovered, @Nullable NatsUri origin) {
+        Attempt current = attempt;
+        List<String> skipped = current == null ? List.of() : current.announced.get();
+        List<NatsUri> urls =
+                parsed(Stream.concat(discovered.stream(), skipped.stream().filter(ServerUrls::needsEscape))
+                        .toList());
+        lock.lock();
+        try {
+            urls.forEach(url -> unconfirmed.remove(nameOf(url)));
+            return accept(urls, origin);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Servers before nats-server 2.12 announce the others only in the greeting, which jnats ignores if TLS follows it. */
+    private void acceptGreeting(Attempt succeeded) {
+        lock.lock();
+        try {
+            List<NatsUri> urls = parsed(succeeded.announced.get());
+            List<String> known = parsed(servers.getServerList()).stream()
+                    .map(DialingPool::nameOf)
+                    .toList();
+            urls.stream()
+                    .map(DialingPool::nameOf)
+                    .filter(name -> !known.contains(name))
+                    .forEach(unconfirmed::add);
+            if (!urls.isEmpty()) {
+                accept(urls, succeeded.server);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Takes only hosts and ports: a scheme could turn TLS or its checks off, and a login would replace the application's. */
+    private boolean accept(List<NatsUri> urls, @Nullable NatsUri origin) {
+        return servers.acceptDiscoveredUrls(
+                urls.stream().map(url -> url.getHost() + ":" + url.getPort()).toList(), origin);
     }
 
     private static List<NatsUri> parsed(List<String> urls) {
         List<NatsUri> valid = new ArrayList<>();
         for (String url : urls) {
             try {
-                valid.add(new NatsUri(url));
+                valid.add(new NatsUri(ServerUrls.forClient(url)));
             } catch (URISyntaxException e) {
                 // jnats skips it too.
             }
@@ -94,19 +147,6 @@ final class DialingPool implements ServerPool {
 
     private static String nameOf(NatsUri server) {
         return CertifiedNames.canonical(ServerUrls.readable(server.getHost()));
-    }
-
-    private static String addressOf(NatsUri server) {
-        return server.getHost() + ":" + server.getPort();
-    }
-
-    private boolean hasNews(List<NatsUri> urls) {
-        List<String> known = servers.getServerList();
-        return !options().isIgnoreDiscoveredServers()
-                && urls.stream()
-                        .map(DialingPool::addressOf)
-                        .anyMatch(url ->
-                                known.stream().noneMatch(old -> old.endsWith("/" + url) || old.endsWith("@" + url)));
     }
 
     @Override
@@ -150,16 +190,21 @@ final class DialingPool implements ServerPool {
     @Override
     public void connectSucceeded(NatsUri server) {
         mismatch = null;
-        Attempt current = attempt;
-        if (current != null) {
-            current.succeeded();
-        }
         servers.connectSucceeded(original(server));
+        Attempt current = attempt;
+        if (current != null && options().isTLSRequired()) {
+            acceptGreeting(current);
+        }
     }
 
     @Override
     public void connectFailed(NatsUri server) {
         servers.connectFailed(original(server));
+    }
+
+    @Override
+    public void serverRejected(NatsUri server) {
+        servers.serverRejected(original(server));
     }
 
     @Override
@@ -173,8 +218,13 @@ final class DialingPool implements ServerPool {
     }
 
     private static @Nullable NatsUri unescaped(@Nullable NatsUri server) {
-        if (server == null || ServerUrls.readable(server.getHost()).equals(server.getHost())) {
-            return server;
+        if (server == null) {
+            return null;
+        }
+        if (ServerUrls.readable(server.getHost()).equals(server.getHost())) {
+            // jnats would send the name as SNI in the case in which it was written.
+            String name = server.getTlsHost().toLowerCase(Locale.ROOT);
+            return server.hostIsIpAddress() || name.equals(server.getTlsHost()) ? server : server.withTlsHost(name);
         }
         try {
             return new UnescapedUri(server);
@@ -192,18 +242,13 @@ final class DialingPool implements ServerPool {
         private final NatsUri server;
         private final boolean isConfigured;
         private final boolean isUnconfirmed;
-        private final ReentrantLock lock = new ReentrantLock();
-        private boolean trusted;
-        private boolean isConnected;
-        private @Nullable List<NatsUri> announced;
-        /** They came over TLS if the attempt succeeds without another handshake. Until then, they may be the greeting of the next address. */
-        private List<NatsUri> sinceHandshake = List.of();
+        /** The servers in the connection's latest INFO; none if its data port is not ours. */
+        private volatile Supplier<List<String>> announced = List::of;
 
         private Attempt(NatsUri server) {
             this.server = server;
             this.isConfigured = options().getNatsServerUris().stream().anyMatch(server::equivalent);
             this.isUnconfirmed = !isConfigured && unconfirmed.contains(nameOf(server));
-            this.trusted = !mustProveName();
         }
 
         boolean mustProveName() {
@@ -215,24 +260,13 @@ final class DialingPool implements ServerPool {
 
         /** The name to ask the server for; an address if there is none. */
         String serverName() {
-            String proven = provenName;
-            return !isConfigured && server.hostIsIpAddress() && proven != null
-                    ? proven
-                    : CertifiedNames.canonical(server.getHost());
+            return CertifiedNames.canonical(
+                    Objects.requireNonNullElse(options().getTlsServerName(), server.getTlsHost()));
         }
 
         /** The name for a check that takes only one. */
         String nameToProve() {
             return isUnconfirmed ? expectedNames().iterator().next() : serverName();
-        }
-
-        void beginHandshake() {
-            lock.lock();
-            try {
-                sinceHandshake = List.of();
-            } finally {
-                lock.unlock();
-            }
         }
 
         void verify(CertifiedNames certified) throws NameMismatchException {
@@ -242,16 +276,18 @@ final class DialingPool implements ServerPool {
             if (proven == null) {
                 NameMismatchException failure = new NameMismatchException(describe(expected, certified));
                 mismatch = failure;
-                forgetAnnounced();
                 throw failure;
             }
             if (!CertifiedNames.isAddress(proven)) {
                 provenName = CertifiedNames.canonical(proven);
             }
-            trust();
         }
 
         private Set<String> expectedNames() {
+            String forAll = options().getTlsServerName();
+            if (forAll != null) {
+                return Set.of(forAll);
+            }
             Set<String> names = new LinkedHashSet<>();
             if (!isUnconfirmed) {
                 names.add(nameOf(server));
@@ -279,83 +315,6 @@ final class DialingPool implements ServerPool {
                             + Objects.requireNonNull(check).remedy())
                     .trim();
         }
-
-        /**
-         * Returns whether any of the servers is new. Keeps those that arrive before the handshake until this one has proved its name, so that
-         * another host cannot replace the known servers.
-         */
-        private boolean announces(List<NatsUri> urls) {
-            lock.lock();
-            try {
-                sinceHandshake = urls;
-                if (!trusted) {
-                    announced = urls;
-                    return hasNews(urls);
-                }
-                boolean hasNews = accept(urls);
-                if (isConnected || options().isTlsFirst() || server.getScheme().equals("wss")) {
-                    confirm();
-                }
-                return hasNews;
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        /** Takes only hosts and ports: a scheme could turn TLS or its checks off, and a login would replace the application's. */
-        private boolean accept(List<NatsUri> urls) {
-            List<String> known = parsed(servers.getServerList()).stream()
-                    .map(DialingPool::nameOf)
-                    .toList();
-            urls.stream()
-                    .map(DialingPool::nameOf)
-                    .filter(name -> !known.contains(name))
-                    .forEach(unconfirmed::add);
-            // jnats would apply the first scheme among the configured URLs, which may be weaker than this server's.
-            boolean isUniform = options().getNatsServerUris().stream()
-                    .allMatch(configured -> configured.getScheme().equals(server.getScheme()));
-            String scheme = isUniform ? "" : server.getScheme() + "://";
-            return servers.acceptDiscoveredUrls(
-                    urls.stream().map(url -> scheme + addressOf(url)).toList());
-        }
-
-        private void confirm() {
-            sinceHandshake.forEach(url -> unconfirmed.remove(nameOf(url)));
-        }
-
-        private void succeeded() {
-            lock.lock();
-            try {
-                trust();
-                isConnected = true;
-                confirm();
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        /** The next address of the same name may prove it, and announce nothing. */
-        private void forgetAnnounced() {
-            lock.lock();
-            try {
-                announced = null;
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        private void trust() {
-            lock.lock();
-            try {
-                trusted = true;
-                if (announced != null) {
-                    accept(announced);
-                    announced = null;
-                }
-            } finally {
-                lock.unlock();
-            }
-        }
     }
 
     /** Gives jnats the real name of an escaped host, to resolve and to connect to. */
@@ -372,10 +331,24 @@ final class DialingPool implements ServerPool {
             return ServerUrls.readable(original.getHost());
         }
 
-        /** jnats parses this text again to find the login. */
+        @Override
+        public @Nullable String getConnectUserInfo() {
+            return original.getConnectUserInfo();
+        }
+
+        @Override
+        public NatsUri reHost(String address) throws URISyntaxException {
+            return original.reHost(address).withTlsHost(getHost());
+        }
+
+        @Override
+        public String toRedactedString() {
+            return ServerUrls.readable(original.toRedactedString());
+        }
+
         @Override
         public String toString() {
-            return getUserInfo() == null ? ServerUrls.readable(original.toString()) : original.toString();
+            return ServerUrls.readable(original.toString());
         }
     }
 }

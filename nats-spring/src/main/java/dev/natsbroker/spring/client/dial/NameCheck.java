@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Which names the servers of a connection may prove.
  *
- * @param enabled whether names are checked; SNI is sent in any case
+ * @param enabled whether names are checked
  * @param otherNames names that every server may prove instead of its own
  * @param ownServers URLs of servers in this process, which need not prove a name
  * @param remedy the last sentence of the error, which says what else the user can do; may be empty

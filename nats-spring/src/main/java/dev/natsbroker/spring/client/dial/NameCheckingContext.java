@@ -4,13 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.security.KeyManagementException;
 import java.security.SecureRandom;
-import java.util.List;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.SNIHostName;
-import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLContextSpi;
 import javax.net.ssl.SSLEngine;
@@ -22,7 +18,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
-/** An SSL context for one connection, whose sockets send the name of the server that is being tried, and verify it. Thread-safe. */
+/** An SSL context for one connection, whose sockets verify the name of the server that is being tried. Thread-safe. */
 final class NameCheckingContext extends SSLContext {
     private final SSLContext base;
     private final NameCheck check;
@@ -33,23 +29,12 @@ final class NameCheckingContext extends SSLContext {
         this.check = check;
     }
 
-    static SSLContext baseOf(SSLContext context) {
+    private static SSLContext baseOf(SSLContext context) {
         return context instanceof NameCheckingContext earlier ? earlier.base : context;
     }
 
     NameCheck check() {
         return check;
-    }
-
-    /** A name that this JDK rejects is left out, because a server on such a JDK would end the handshake. */
-    private static List<SNIServerName> indication(String host) {
-        try {
-            return CertifiedNames.isAddress(host)
-                    ? List.of()
-                    : List.of(new SNIHostName(host.getBytes(StandardCharsets.US_ASCII)));
-        } catch (IllegalArgumentException e) {
-            return List.of();
-        }
     }
 
     private static final class Spi extends SSLContextSpi {
@@ -72,7 +57,6 @@ final class NameCheckingContext extends SSLContext {
         protected SSLEngine engineCreateSSLEngine(String host, int port) {
             try {
                 DialingPool.Attempt attempt = pool.attempt();
-                attempt.beginHandshake();
                 SSLEngine engine = base.createSSLEngine(
                         attempt.mustProveName() ? attempt.nameToProve() : attempt.serverName(), port);
                 SSLParameters parameters = engine.getSSLParameters();
@@ -132,12 +116,7 @@ final class NameCheckingContext extends SSLContext {
         }
 
         private static Socket named(DialingPool.Attempt attempt, Socket socket) {
-            attempt.beginHandshake();
-            SSLSocket tls = (SSLSocket) socket;
-            SSLParameters parameters = tls.getSSLParameters();
-            parameters.setServerNames(indication(attempt.serverName()));
-            tls.setSSLParameters(parameters);
-            return attempt.mustProveName() ? new NameCheckingSocket(tls, attempt) : tls;
+            return attempt.mustProveName() ? new NameCheckingSocket((SSLSocket) socket, attempt) : socket;
         }
 
         @Override

@@ -43,6 +43,11 @@ public final class ServerUrls {
                 + (port.isEmpty() ? defaultPort(scheme, path) : port) + path;
     }
 
+    /** Whether jnats cannot read the host of this URL. */
+    public static boolean needsEscape(String url) {
+        return forClient(url).contains(SUFFIX);
+    }
+
     /** The text with the original names in place of escaped ones. */
     public static String readable(String text) {
         return text.contains(SUFFIX) ? ESCAPED.matcher(text).replaceAll(found -> unescape(found.group())) : text;

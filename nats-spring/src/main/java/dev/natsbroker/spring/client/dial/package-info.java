@@ -1,6 +1,6 @@
 /**
- * How a connection finds its server and verifies the server's name. jnats replaces a name by an IP address before it connects, and checks only
- * who has signed a certificate.
+ * How a connection finds its server and verifies the server's name. jnats has a check of its own, but that takes one name for each server and
+ * none with an underscore. It also ignores the servers of a greeting that precedes TLS.
  *
  * <p>{@code Dialer} adds two parts to a connection's options. {@code DialingPool} knows which server is being tried, and
  * {@code NameCheckingContext} asks it for the names that this server may prove. Neither replaces the data port, so proxies, WebSocket and an

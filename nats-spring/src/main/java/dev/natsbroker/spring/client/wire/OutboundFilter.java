@@ -10,6 +10,8 @@ import java.util.UUID;
  *
  * <p>It also drops what the {@code Producer} has sent before it knew of this socket. jnats keeps its outgoing queue through a reconnect, and those
  * messages would overtake the ones that were lost with the former socket. The producer sends them all again.
+ *
+ * <p>In a subscription, it restores the name of an {@linkplain EscapedGroups escaped queue group}.
  */
 public final class OutboundFilter {
     /** Of the envelope. It never leaves the process, so that no subject that an application takes from its input can equal it. */
@@ -24,6 +26,7 @@ public final class OutboundFilter {
     private static final byte[] MARKED_REPLY = Ascii.bytes(INBOX_MARK + ".$");
     private static final byte[] PUB = Ascii.bytes("PUB ");
     private static final byte[] HPUB = Ascii.bytes("HPUB ");
+    private static final byte[] SUB = Ascii.bytes("SUB ");
     private static final int LINE_END = 2;
     private static final int NO_PUBLISH = -1;
 
@@ -80,9 +83,25 @@ public final class OutboundFilter {
                 // From the end, because an agent that instruments jnats may have added headers.
                 QueuedPacks.write(bytes, next - LINE_END - QueuedPacks.REFERENCE_LENGTH, this::writePack);
             }
+            if (subject == NO_PUBLISH && Ascii.startsWith(bytes, at, lineEnd, SUB)) {
+                keepFrom = restoreGroup(bytes, keepFrom, lineEnd);
+            }
             at = next;
         }
         writeRest(bytes, keepFrom, at);
+    }
+
+    /** Returns where the bytes begin that have not been kept yet. */
+    private int restoreGroup(byte[] bytes, int keepFrom, int lineEnd) {
+        int end = tokenStart(bytes, lineEnd) - 1;
+        int start = tokenStart(bytes, end);
+        byte[] group = EscapedGroups.restore(bytes, start, end);
+        if (group == null) {
+            return keepFrom;
+        }
+        keep(bytes, keepFrom, start);
+        keep(group, 0, group.length);
+        return end;
     }
 
     private static int subjectOfPublish(byte[] bytes, int at, int lineEnd) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.core.connection;
 
 import dev.natsbroker.spring.OneLineLogger;
+import dev.natsbroker.spring.client.dial.ServerUrls;
 import dev.natsbroker.spring.client.wire.ConnectionName;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.Connection;
@@ -13,6 +14,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
@@ -101,7 +103,9 @@ public final class ConnectionErrors implements ErrorListener, ConnectionName {
 
     /** The client library wraps the failures that come after the socket has connected. */
     private static boolean isUnreachable(Exception exception) {
-        return exception instanceof SocketException || exception instanceof SocketTimeoutException;
+        return exception instanceof SocketException
+                || exception instanceof SocketTimeoutException
+                || exception instanceof TimeoutException;
     }
 
     /** Reconnect attempts fail repeatedly for the same reasons, so each reason is reported once per outage. */
@@ -199,6 +203,31 @@ public final class ConnectionErrors implements ErrorListener, ConnectionName {
             Connection connection, JetStreamSubscription subscription, String subject, FlowControlSource source) {
         if (application != null) {
             application.flowControlProcessed(connection, subscription, subject, source);
+        }
+    }
+
+    @Override
+    public void serverRejected(Connection connection, String server, String reason) {
+        if (application != null) {
+            application.serverRejected(connection, server, reason);
+        } else {
+            log.warn("NATS connection '{}' does not use the server {}: {}", name, server, reason);
+        }
+    }
+
+    @Override
+    public void discoveredServerSkipped(Connection connection, String entry, String reason) {
+        if (ServerUrls.needsEscape(entry)) {
+            return; // the starter's pool takes it nevertheless
+        }
+        if (application != null) {
+            application.discoveredServerSkipped(connection, entry, reason);
+        } else {
+            log.warn(
+                    "NATS connection '{}' ignores the announced server {}: {}",
+                    name,
+                    Secrets.hideInAddress(entry),
+                    reason);
         }
     }
 

@@ -81,8 +81,9 @@ public final class MaxDeliveriesWatch {
 
     public void open() {
         // Listeners for consumers of the same names in two domains must not take each other's advisories.
-        String scope = options.isDefaultPrefix() ? "" : options.getPrefix();
-        inbound.subscribe(SUBJECT + stream + "." + consumer, "dead-letters." + scope + stream + "." + consumer);
+        String scope =
+                options.isDefaultPrefix() ? "" : "-" + options.getPrefix().replace('.', '/');
+        inbound.subscribe(SUBJECT + stream + "." + consumer, "dead-letters" + scope);
     }
 
     public void close() {

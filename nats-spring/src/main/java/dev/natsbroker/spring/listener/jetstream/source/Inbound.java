@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.source;
 
+import dev.natsbroker.spring.client.QueueGroups;
 import dev.natsbroker.spring.listener.Dispatchers;
 import dev.natsbroker.spring.listener.RoundTrips;
 import io.nats.client.Connection;
@@ -33,7 +34,7 @@ public final class Inbound {
         if (queueGroup == null) {
             dispatcher.subscribe(subject);
         } else {
-            dispatcher.subscribe(subject, queueGroup);
+            dispatcher.subscribe(subject, QueueGroups.forClient(connection, queueGroup));
         }
     }
 
