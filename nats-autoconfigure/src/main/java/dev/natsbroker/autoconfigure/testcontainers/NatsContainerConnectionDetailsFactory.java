@@ -3,8 +3,10 @@ package dev.natsbroker.autoconfigure.testcontainers;
 import dev.natsbroker.autoconfigure.client.ContainerLogin;
 import dev.natsbroker.autoconfigure.client.NatsConnectionDetails;
 import dev.natsbroker.autoconfigure.client.StartedServer;
+import dev.natsbroker.spring.client.Internals;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
@@ -20,6 +22,7 @@ import org.testcontainers.containers.GenericContainer;
 final class NatsContainerConnectionDetailsFactory
         extends ContainerConnectionDetailsFactory<GenericContainer<?>, NatsConnectionDetails> {
     private static final String OWN_IMAGE = "nats-broker";
+    private static final String NAME_GETTER = "getConnectionName";
     private static final int CLIENT_PORT = 4222;
 
     NatsContainerConnectionDetailsFactory() {
@@ -29,6 +32,11 @@ final class NatsContainerConnectionDetailsFactory
     @Override
     protected boolean sourceAccepts(
             ContainerConnectionSource<GenericContainer<?>> source, Class<?> containerType, Class<?> detailsType) {
+        Internals.require(
+                "org.springframework.boot:spring-boot-testcontainers",
+                () -> ContainerConnectionSource.class
+                        .getDeclaredMethod(NAME_GETTER)
+                        .setAccessible(true));
         String name = connectionNameOf(source);
         return name != null && name.endsWith("/" + OWN_IMAGE)
                 ? source.accepts(name, containerType, detailsType)
@@ -37,10 +45,10 @@ final class NatsContainerConnectionDetailsFactory
 
     /** The name includes the image's namespace, which is the user's choice. Spring Boot's API can only compare it as a whole. */
     private static @Nullable String connectionNameOf(ContainerConnectionSource<?> source) {
-        Method getter = ReflectionUtils.findMethod(ContainerConnectionSource.class, "getConnectionName");
-        return getter != null && getter.trySetAccessible()
-                ? (String) ReflectionUtils.invokeMethod(getter, source)
-                : null;
+        Method getter =
+                Objects.requireNonNull(ReflectionUtils.findMethod(ContainerConnectionSource.class, NAME_GETTER));
+        ReflectionUtils.makeAccessible(getter);
+        return (String) ReflectionUtils.invokeMethod(getter, source);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.cache;
 
 import dev.natsbroker.spring.bucket.KeyTokens;
+import dev.natsbroker.spring.client.Internals;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.core.KotlinDetector;
 
 /**
@@ -112,6 +114,13 @@ final class CacheKeys {
         return KOTLIN_TUPLES.contains(key.getClass().getName())
                 || (text.startsWith(key.getClass().getSimpleName())
                         && components.stream().allMatch(name -> text.contains(name + "=")));
+    }
+
+    /** Fails if Spring hides the arguments of a key in another way than {@link KeyParts#ARGUMENTS}. */
+    static void requireReadable() {
+        Internals.require(
+                "org.springframework:spring-context",
+                () -> SimpleKey.class.getDeclaredField("params").setAccessible(true));
     }
 
     /** For native images. */

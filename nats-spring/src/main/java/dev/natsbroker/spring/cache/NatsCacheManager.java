@@ -53,6 +53,7 @@ public final class NatsCacheManager extends AbstractCacheManager implements Envi
             PayloadConverters converters,
             NatsCacheConfiguration defaults,
             Map<String, NatsCacheConfiguration> configured) {
+        CacheKeys.requireReadable();
         this.keyValue = keyValue;
         this.converters = converters;
         this.defaults = defaults;

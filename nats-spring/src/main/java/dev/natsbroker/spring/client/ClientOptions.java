@@ -10,11 +10,17 @@ public final class ClientOptions {
 
     private ClientOptions() {}
 
+    /** Checks that the error listener of jnats is told from an application's. */
+    public static void check() {
+        ClientLibrary.require(
+                errorListenerOf(Options.builder().build()) == null, "it has another default error listener");
+    }
+
     /** A builder with the same options. */
     public static Options.Builder copyOf(Options options) {
         Options.Builder copy = new Options.Builder(options);
         if (!options.isTraceConnection()) {
-            // The library (2.26.3) mistakes a copied no-op trace logger for a request to enable tracing.
+            // The library (2.27.0) mistakes a copied no-op trace logger for a request to enable tracing.
             copy.timeTraceLogger(null);
         }
         return copy;

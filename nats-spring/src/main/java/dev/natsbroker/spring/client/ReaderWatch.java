@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs the readers of one connection, and reconnects when one has ended without a successor. The client library notices only I/O errors: after
+ * Runs the readers of one connection, and reconnects when one has ended without a successor. The client library notices only exceptions: after
  * anything else the connection stays "connected", and nothing arrives. Thread-safe.
  */
 public final class ReaderWatch extends AbstractExecutorService {
@@ -42,11 +42,8 @@ public final class ReaderWatch extends AbstractExecutorService {
         this.threads = threads;
     }
 
-    /** Connects with a watched reader, if jnats allows that. Until that returns, the end of a reader fails the attempt. */
+    /** Connects with a watched reader. Until that returns, the end of a reader fails the attempt. */
     public static Connection connect(String name, Options options) throws IOException, InterruptedException {
-        if (!ClientLibrary.supports(ClientLibrary.Feature.READER_WATCH, ReaderWatch::check)) {
-            return Nats.connect(options);
-        }
         ReaderWatch readers =
                 new ReaderWatch(name, ClientOptions.copyOf(options).build());
         Connection established = Nats.connect(
@@ -55,7 +52,8 @@ public final class ReaderWatch extends AbstractExecutorService {
         return established;
     }
 
-    private static void check() {
+    /** Checks that jnats can be given an executor for its readers. */
+    public static void check() {
         Options defaults = Options.builder().build();
         ReaderWatch readers = new ReaderWatch("check", defaults);
         Options watched = Options.builder().readerExecutor(readers).build();
@@ -71,8 +69,10 @@ public final class ReaderWatch extends AbstractExecutorService {
         if (readers.get() > 0) {
             connection = established;
         } else {
-            ClientLibrary.warn(
-                    ClientLibrary.Feature.READER_WATCH, "it has connected without a task of its reader executor");
+            log.warn(
+                    "NATS connection '{}' will not notice if its reader fails, because jnats {} runs it outside of its reader executor. Use the version that the starter brings",
+                    name,
+                    Nats.CLIENT_VERSION);
         }
     }
 

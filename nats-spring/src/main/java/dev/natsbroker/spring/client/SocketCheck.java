@@ -21,10 +21,6 @@ public final class SocketCheck {
 
     private SocketCheck() {}
 
-    public static boolean passes() {
-        return ClientLibrary.supports(ClientLibrary.Feature.SOCKET_FILTERS, SocketCheck::run);
-    }
-
     /** What the check needs in a native image. */
     public static void registerHints(RuntimeHints hints) {
         hints.reflection().registerType(DataPort.class);
@@ -34,7 +30,7 @@ public final class SocketCheck {
     }
 
     @SuppressWarnings("ReferenceEquality")
-    private static void run() throws NoSuchMethodException {
+    public static void run() throws NoSuchMethodException {
         requireAllBytesFiltered(DataPort.class);
         Options plain = optionsWith(FilteredSocket.class);
         Object socket = plain.buildDataPort();

@@ -34,6 +34,13 @@ public final class ThreadContext {
         this.locale = locale;
     }
 
+    /** Checks that the strategy of Spring Security that all threads share can be recognized. */
+    public static void check() throws ClassNotFoundException {
+        if (SPRING_SECURITY) {
+            Class.forName(Security.GLOBAL);
+        }
+    }
+
     /** What the current thread has got from the application's executor. For a task that handles many messages. */
     public static ThreadContext capture() {
         Object authentication = SPRING_SECURITY ? Security.current() : null;

@@ -1,20 +1,20 @@
 /**
  * The work of a client that jnats does not do, or not fast enough. No package but this and those below it extends jnats, parses for it, or relies on what it does not
- * promise; {@code ClientBorderTest} holds that line. At run time {@link dev.natsbroker.spring.client.ClientLibrary} checks what can be tried without
- * a server, and turns off a feature whose check fails. What the reader rejects, when it ends, and the order of writes are known only from tests.
+ * promise; {@code ClientBorderTest} holds that line. At the start {@code ClientChecks} tries what it can without
+ * a server, and fails if jnats differs. What the reader rejects, when it ends, and the order of writes are known only from tests.
  *
  * <table>
  *   <caption>What this package assumes of jnats</caption>
  *   <tr><th>assumption<th>test that would notice a change<th>feature of jnats that would retire it
  *   <tr><td>It passes those checks.
- *       <td>{@code UnknownClientLibraryTest}<td>none
+ *       <td>{@code InternalsTest}<td>none
  *   <tr><td>Its socket data ports can be extended, are configured by {@code afterConstruct}, and all input passes {@code read}.
  *       <td>{@code ReaderTest.shouldFilterWithoutAWriteTimeoutToo}, {@code ReaderTest.shouldKeepTheWriteTimeout}
  *       <td>a reader that skips what it cannot parse
  *   <tr><td>Its reader rejects no other headers and control lines than those that {@code HeaderBlocks} and {@code ControlLine} repair.
  *       <td>{@code InboundFilterTest.shouldLeaveNoHeaderBlockThatTheLibraryRejects}, {@code ForeignMessagesTest}
  *       <td>the same
- *   <tr><td>Each reader is one task of the reader executor, and a reader that ends for another reason than I/O is not replaced.
+ *   <tr><td>Each reader is one task of the reader executor, and a reader that ends without an exception is not replaced.
  *       <td>{@code ReaderTest.shouldReplaceAReaderThatHasFailed}, {@code ReaderTest.shouldReplaceAReaderThatHasEndedSilently}
  *       <td>a reconnect after any end of the reader
  *   <tr><td>Options tell whether their executors are the application's.
@@ -35,9 +35,14 @@
  *       <td>{@code AcknowledgedTest.shouldLookLikeASingleAcknowledgement}<td>a constructor from its fields
  *   <tr><td>It takes each server from its pool just before it connects, and secures the socket with a factory of the options' context.
  *       <td>{@code ServerNameTest.shouldRequireOfEachUrlItsOwnName}, {@code ServerNameTest.shouldVerifyAtEachReconnect}
- *       <td>a check of the server's name, and SNI
+ *       <td>a check that takes several names, and any host name
  *   <tr><td>It resolves and connects to the {@code getHost} of a pool's URL, and its builder passes all URLs through {@code servers}.
  *       <td>{@code ServerNameTest.shouldKeepTheLoginInTheUrlOfAnEscapedName}, {@code ServerUrlsTest}<td>URLs with any host name
+ *   <tr><td>Its data port knows the connection, whose server information is the latest INFO when the pool is called.
+ *       <td>{@code ServerNameTest.shouldFailOverToAServerOfTheGreeting}, {@code ServerNameTest.shouldFailOverToAnAnnouncedServer}
+ *       <td>a pool that is given every announced server
+ *   <tr><td>It writes the queue group of a subscription as it was given, also after a reconnect.
+ *       <td>{@code QueueGroupNamesTest}<td>queue groups with any name that servers accept
  *   <tr><td>The classes in {@code ClientClasses} are those that connecting loads. A missing one only makes the start slower.
  *       <td>{@code ClientLibraryTest.shouldPreloadClassesThatExist}<td>none
  * </table>

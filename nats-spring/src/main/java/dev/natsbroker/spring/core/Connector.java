@@ -3,7 +3,6 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.FreshThreads;
 import dev.natsbroker.spring.client.ClientOptions;
 import dev.natsbroker.spring.client.ReaderWatch;
-import dev.natsbroker.spring.client.SocketCheck;
 import dev.natsbroker.spring.client.dial.Dialer;
 import dev.natsbroker.spring.client.dial.ServerUrls;
 import dev.natsbroker.spring.core.connection.ConnectionErrors;
@@ -150,14 +149,13 @@ final class Connector {
     private Connection connect(Options current) {
         ConnectionErrors errors =
                 new ConnectionErrors(name, ClientOptions.errorListenerOf(current), onSlowConsumer, this::onServerError);
-        Options.Builder own = Dialer.prepare(current).errorListener(errors);
-        if (SocketCheck.passes()) {
-            own.dataPortType(FilteringDataPort.typeFor(current));
-        }
         if (current.getAuthHandler() != null) {
             BouncyCastle.avoidNativeCode();
         }
-        Options dialing = own.build();
+        Options dialing = Dialer.prepare(current)
+                .errorListener(errors)
+                .dataPortType(FilteringDataPort.typeFor(current))
+                .build();
         try {
             Connection connection = ReaderWatch.connect(name, dialing);
             errors.connectionEstablished();

@@ -2,13 +2,12 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsScheduler;
-import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.client.ClientOptions;
 import dev.natsbroker.spring.client.GrowingThreads;
-import dev.natsbroker.spring.client.SocketCheck;
 import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.client.producer.PublishCounts;
+import dev.natsbroker.spring.core.connection.ClientChecks;
 import dev.natsbroker.spring.core.connection.ConnectionCloser;
 import dev.natsbroker.spring.core.connection.ConnectionEvents;
 import dev.natsbroker.spring.core.connection.DeferredCommands;
@@ -99,7 +98,7 @@ public final class DefaultNatsConnectionFactory
      */
     public DefaultNatsConnectionFactory(
             String name, Supplier<Options> options, ConnectionSettings settings, JetStreamOptions jetStreamOptions) {
-        ClientLibrary.warnIfUnsupported();
+        ClientChecks.require();
         this.name = name;
         this.jetStreamOptions = jetStreamOptions;
         this.options = options;
@@ -222,7 +221,7 @@ public final class DefaultNatsConnectionFactory
     }
 
     private void adopt(Connection made) {
-        boolean isFiltered = SocketCheck.passes() && FilteringDataPort.isUsedBy(made.getOptions());
+        boolean isFiltered = FilteringDataPort.isUsedBy(made.getOptions());
         producer = Producers.start(
                 made, new Producer.Settings(jetStreamOptions, scheduler, publishCounts, isFiltered, partitionRoutes));
         preparations.begin();

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.Internals;
 import dev.natsbroker.spring.client.SerialTask;
 import dev.natsbroker.spring.core.CallPublishes;
 import dev.natsbroker.spring.core.NatsConnectionException;
@@ -35,7 +36,20 @@ final class PublishCalls {
     private final SerialTask calling = new SerialTask(ReactiveThreads.SUBSCRIBERS, this::callAll);
 
     PublishCalls(NatsConnectionFactory connections) {
+        Internals.require("io.projectreactor:reactor-core", PublishCalls::checkSubscribers);
         this.connections = connections;
+    }
+
+    /** What {@code dropsErrors} reads; Reactor names a step after its class. A trial subscription would depend on the application's hooks. */
+    private static void checkSubscribers() throws ReflectiveOperationException {
+        Class.forName("reactor.core.publisher.LambdaMonoSubscriber")
+                .getDeclaredField("errorConsumer")
+                .setAccessible(true);
+        Class.forName("reactor.core.publisher.LambdaSubscriber")
+                .getDeclaredField("errorConsumer")
+                .setAccessible(true);
+        Class.forName("reactor.core.publisher.FluxOnErrorResume$ResumeSubscriber");
+        Class.forName("reactor.core.publisher.FluxOnErrorReturn$ReturnSubscriber");
     }
 
     /** Subscribers may block, so they never run on the thread that makes the calls. */
@@ -155,7 +169,7 @@ final class PublishCalls {
                     && chain.stream().map(Scannable::stepName).noneMatch(step -> step.startsWith("onError"));
         }
 
-        /** Reactor has no public way to ask. Without the field, the message fails, which loses nothing. */
+        /** Reactor has no public way to ask. */
         private static boolean hasErrorConsumer(Scannable lambda) {
             Field consumer = ReflectionUtils.findField(lambda.getClass(), "errorConsumer");
             return consumer != null

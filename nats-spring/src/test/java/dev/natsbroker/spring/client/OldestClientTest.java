@@ -11,7 +11,7 @@ class OldestClientTest {
                 .isThrownBy(() -> ClientLibrary.requireSupported(() -> {
                     throw new NoSuchMethodError();
                 }))
-                .withMessageContainingAll("jnats 2.25.3 or later", ".jar")
+                .withMessageContainingAll("jnats 2.27.0 or later", ".jar")
                 .withNoCause();
     }
 }

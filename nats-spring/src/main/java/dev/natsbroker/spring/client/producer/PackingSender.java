@@ -1,7 +1,6 @@
 package dev.natsbroker.spring.client.producer;
 
 import dev.natsbroker.spring.client.AgentTrace;
-import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.client.PublishPack;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.wire.OutboundFilter;
@@ -38,16 +37,15 @@ final class PackingSender {
 
     /** Packs need the {@link OutboundFilter} on the connection's socket. */
     PackingSender(Connection connection, boolean isFiltered) {
-        boolean packs = isFiltered
-                && !AgentTrace.HAS_AGENT // it traces the messages that jnats sees, so it must see each
-                && ClientLibrary.supports(ClientLibrary.Feature.PACKED_PUBLISHES, PackingSender::check);
+        boolean packs =
+                isFiltered && !AgentTrace.HAS_AGENT; // it traces the messages that jnats sees, so it must see each
         this.connection = connection;
         this.inbox = OwnedInbox.of(connection);
         this.replyPrefix = inbox.subject() + (packs ? OutboundFilter.INBOX_MARK : "") + ".";
         this.pack = packs ? new PublishPack(replyPrefix) : null;
     }
 
-    private static void check() {
+    static void check() {
         PublishPack.checkHeaders();
         count(new NoOpStatistics(), 1, 1);
     }

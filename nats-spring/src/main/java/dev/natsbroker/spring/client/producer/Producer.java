@@ -15,8 +15,10 @@ import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
+import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -113,6 +115,12 @@ public final class Producer {
         this.changes = port.changes();
         this.queue = port.queue();
         this.ledger = queue.ledger();
+    }
+
+    /** Checks that publishes can be packed with this jnats, and their acknowledgements cloned. */
+    public static void check() throws IOException, JetStreamApiException {
+        PackingSender.check();
+        RunAck.check();
     }
 
     public Connection connection() {

@@ -1,6 +1,5 @@
 package dev.natsbroker.spring.client.producer;
 
-import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.client.wire.SipHash;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
@@ -11,7 +10,6 @@ import io.nats.client.support.JsonValueUtils;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -54,12 +52,8 @@ record Reply(PublishOutcome outcome, JsonValue fields, boolean isOrdered) {
     }
 
     private static Reply acknowledgement(Message message) throws IOException, JetStreamApiException {
-        if (ClientLibrary.supports(ClientLibrary.Feature.CLONED_ACKS, RunAck::check)) {
-            RunAck ack = new RunAck(message);
-            return new Reply(new PublishOutcome.Stored(ack), ack.fields());
-        }
-        JsonValue fields = Objects.requireNonNull(new PublishAck(message).getJv());
-        return new Reply(new PublishOutcome.Stored(rewritten(fields, Map.of())), fields);
+        RunAck ack = new RunAck(message);
+        return new Reply(new PublishOutcome.Stored(ack), ack.fields());
     }
 
     private static PublishOutcome ofEmpty(Message message) {

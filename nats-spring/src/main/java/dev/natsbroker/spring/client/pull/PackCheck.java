@@ -2,7 +2,6 @@ package dev.natsbroker.spring.client.pull;
 
 import static dev.natsbroker.spring.client.ClientLibrary.require;
 
-import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.client.wire.Ascii;
 import dev.natsbroker.spring.client.wire.PackedHeadReader;
 import io.nats.client.Message;
@@ -26,16 +25,12 @@ public final class PackCheck {
 
     private PackCheck() {}
 
-    static boolean passes() {
-        return ClientLibrary.supports(ClientLibrary.Feature.PACKED_DELIVERIES, PackCheck::run);
-    }
-
     /** What the check needs in a native image. */
     public static void registerHints(RuntimeHints hints) {
         hints.reflection().registerType(PackedMessage.class).registerType(TypeReference.of(SINGLE_DELIVERY));
     }
 
-    private static void run() throws ReflectiveOperationException, JsonParseException {
+    public static void run() throws ReflectiveOperationException, JsonParseException {
         JsonValue request = JsonParser.parse(
                 PullRequests.forPacks(PullRequestOptions.builder(7).build()));
         require(

@@ -37,12 +37,8 @@ public final class PullRequests {
         connection.publish(subject, replyTo, request.serialize());
     }
 
-    /** Requests packs if their messages can be built for this jnats. A server that has no packs ignores that field. */
+    /** Requests packs. A server that has no packs ignores that field. */
     public void sendForPacks(String replyTo, PullRequestOptions request) {
-        if (!PackCheck.passes()) {
-            send(replyTo, request);
-            return;
-        }
         connection.publish(subject, replyTo, forPacks(request));
     }
 

@@ -9,7 +9,6 @@ import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.LogCapture;
 import dev.natsbroker.spring.ManualScheduler;
 import dev.natsbroker.spring.NatsScheduler;
-import dev.natsbroker.spring.client.ClientLibrary;
 import dev.natsbroker.spring.client.ThrottledWarning;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.JetStreamException;
@@ -125,16 +124,6 @@ class ProducerTest {
                             .getHeaders()
                             .keySet())
                     .containsExactly("Content-Type");
-        }
-    }
-
-    @Test
-    void shouldDoSoWithOnlyThePublicApiOfJnats() throws Exception {
-        ClientLibrary.Assumption unknown = ClientLibrary.assumeBroken(ClientLibrary.Feature.values());
-        try (unknown) {
-            connect(NatsScheduler.system());
-
-            publishThroughCuts(4_000);
         }
     }
 
