@@ -78,8 +78,7 @@
     <!-- The release train for this Spring Boot. -->
     <spring-cloud.version>2026.0.1</spring-cloud.version>
     <avro.version>1.12.2</avro.version>
-    <!-- 3.8.0 parses dates and numbers before we see their text, which LargeValue needs to find a row: see TrustedTypesTest. -->
-    <debezium.version>3.7.1.Final</debezium.version>
+    <debezium.version>3.8.0.Final</debezium.version>
     <cloudevents.version>5.1.0</cloudevents.version>
     <!-- Only samples/flink has these two. -->
     <flink.version>2.4.0</flink.version>

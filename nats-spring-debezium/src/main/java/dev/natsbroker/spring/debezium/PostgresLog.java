@@ -37,7 +37,7 @@ final class PostgresLog implements ChangeLog {
     private static final Logger log = LoggerFactory.getLogger(PostgresLog.class);
     private static final Duration SILENCE_MIN = Duration.ofMinutes(1);
 
-    private static final String TESTED_DEBEZIUM = "3.7.1.Final";
+    private static final String TESTED_DEBEZIUM = "3.8.0.Final";
     private static final String UNDEFINED_OBJECT = "42704";
 
     // The members of the connector's offsets.
@@ -61,7 +61,8 @@ final class PostgresLog implements ChangeLog {
     private final boolean writesHeartbeats;
 
     PostgresLog(String source, String subjects, EngineProperties engine, DataSize slotSizeMax, TableStore tables) {
-        warnIfUntested(source, io.debezium.connector.postgresql.Module.version());
+        requireTested(source, "debezium-connector-postgres", io.debezium.connector.postgresql.Module.version());
+        requireTested(source, "debezium-connector-common", io.debezium.Module.version());
         this.engine = engine;
         this.tables = tables;
         this.source = source;
@@ -73,14 +74,18 @@ final class PostgresLog implements ChangeLog {
                 Collections.max(List.of(SILENCE_MIN, engine.heartbeatInterval().multipliedBy(3)));
     }
 
-    static void warnIfUntested(String source, String version) {
-        if (!version.equals(TESTED_DEBEZIUM)) {
-            log.warn(
-                    "Source '{}' relies on internals of Debezium, and may fail or publish wrong values with the untested debezium-connector-postgres {}; use {}, which nats-broker-bom sets",
-                    source,
-                    version,
-                    TESTED_DEBEZIUM);
+    /** Minor releases have changed how values are decoded, which only a database can show. */
+    static void requireTested(String source, String artifact, String version) {
+        if (version.equals(TESTED_DEBEZIUM)) {
+            return;
         }
+        String problem = "Source '" + source
+                + "' relies on internals of Debezium, and may fail or publish wrong values with the untested "
+                + artifact + " " + version + "; use " + TESTED_DEBEZIUM + ", which nats-broker-bom sets";
+        if (!version.startsWith(TESTED_DEBEZIUM.replaceFirst("\\d+\\.Final", ""))) {
+            throw new IllegalStateException(problem);
+        }
+        log.warn("{}", problem);
     }
 
     @Override

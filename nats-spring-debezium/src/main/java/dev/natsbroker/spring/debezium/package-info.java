@@ -8,10 +8,11 @@
  * <p>Beside the engine, a {@code TableKeeper} looks for tables whose stream may differ from them, and runs a {@code Resync} for each.
  *
  * <table>
- *   <caption>What this module assumes of Debezium beyond its stable API. A source warns of another version than the tested one.</caption>
+ *   <caption>What this module assumes of Debezium beyond its stable API. A source refuses another minor version than the tested one.</caption>
  *   <tr><th>assumption<th>test that would notice a change
  *   <tr><td>Each table and then its schema pass the incubating {@code TableMappingStorage}, and rows are built with what that returns.<td>{@code DecodingTest}
  *   <tr><td>A column of text keeps the log's text, and its converters work outside the connector.<td>{@code TrustedTypesTest}
+ *   <tr><td>Only the log's decoder takes the columns of a table by their index.<td>{@code TrustedTypesTest}, {@code LargeValuesTest}
  *   <tr><td>A post-processor gets the decoder's own row with the marks for large values, and the connector's connection.<td>{@code LargeValuesTest}
  *   <tr><td>Offsets have the members in {@code PostgresLog}, and the engine goes on behind a commit.<td>{@code RecoveryTest}, {@code KilledEverythingTest}
  *   <tr><td>The key of a change is today's primary key or first unique index; that of a table which is gone has none.<td>{@code MigrationsTest}

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.debezium;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Applications get the connector that the tests run with, or a warning. */
+/** Applications get the connector that the tests run with, a warning, or no start. */
 class DebeziumVersionTest {
     private static final String TESTED = io.debezium.connector.postgresql.Module.version();
 
@@ -25,9 +26,16 @@ class DebeziumVersionTest {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void shouldNameOnlyAnUntestedVersion(CapturedOutput output) {
-        PostgresLog.warnIfUntested("tested", TESTED);
-        PostgresLog.warnIfUntested("shop", "3.0.0.Final");
+        PostgresLog.requireTested("tested", "connector", TESTED);
+        PostgresLog.requireTested("shop", "connector", TESTED.replace("Final", "CR1"));
 
-        assertThat(output).contains("'shop'", "3.0.0.Final; use " + TESTED).doesNotContain("'tested'");
+        assertThat(output).contains("'shop'", "CR1; use " + TESTED).doesNotContain("'tested'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.7.1.Final", "3.80.0.Final"})
+    void shouldRefuseAnotherMinorVersion(String version) {
+        assertThatThrownBy(() -> PostgresLog.requireTested("shop", "connector", version))
+                .hasMessageContaining("connector " + version + "; use " + TESTED);
     }
 }

@@ -172,6 +172,23 @@ class LargeValuesTest extends PostgresFixture {
     }
 
     @Test
+    void shouldShowDebeziumsOwnProcessorTheRealTypes() throws Exception {
+        jdbc.execute("ALTER TABLE orders ADD sizes INT[]");
+        startAndCatchUp(
+                "properties.post.processors=reselect",
+                "properties.post.processors.reselect.type=io.debezium.processors.reselect.ReselectColumnsPostProcessor",
+                "properties.post.processors.reselect.reselect.error.handling.mode=fail");
+
+        jdbc.execute("UPDATE orders SET paid = TRUE; UPDATE orders SET sizes = '{7}'");
+        awaitCaughtUp();
+
+        assertThat(notes()).containsExactly(LARGE, LARGE, LARGE);
+        assertThat(stored().get(1).after().path("sizes").toString())
+                .as("a null is read again")
+                .isEqualTo("[7]");
+    }
+
+    @Test
     void shouldLeaveThePlaceholderWithoutPostProcessors() throws Exception {
         startAndCatchUp("properties.post.processors=");
 

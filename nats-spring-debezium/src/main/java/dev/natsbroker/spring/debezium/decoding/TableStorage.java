@@ -1,11 +1,16 @@
 package dev.natsbroker.spring.debezium.decoding;
 
+import io.debezium.connector.postgresql.PgOid;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.relational.Column;
 import io.debezium.relational.ConcurrentMapTableMappingStorage;
 import io.debezium.relational.RelationalDatabaseConnectorConfig;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
+import io.debezium.relational.TableImpl;
+import java.util.AbstractSequentialList;
+import java.util.List;
+import java.util.ListIterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +39,7 @@ public final class TableStorage extends ConcurrentMapTableMappingStorage<Table> 
     @Override
     public @Nullable Table put(TableId id, Table table) {
         originals.put(id, table);
-        return super.put(id, withColumns(table, TableStorage::asText));
+        return super.put(id, new DecodedAsText(withColumns(table, TableStorage::asText)));
     }
 
     private static Column asText(Column column) {
@@ -49,5 +54,42 @@ public final class TableStorage extends ConcurrentMapTableMappingStorage<Table> 
                 .setColumns(table.columns().stream().map(change).toList())
                 .setPrimaryKeyNames(table.primaryKeyColumnNames())
                 .create();
+    }
+
+    /**
+     * The log's decoder takes a column by its index, and parses by its OID. Snapshots and post-processors iterate or ask by name, and need the real
+     * OID to read a value from a query. Debezium gives all of them the same table, so only the index leads to the OID of text.
+     */
+    private static final class DecodedAsText extends TableImpl {
+        private final List<Column> columns;
+
+        DecodedAsText(Table table) {
+            super(table.edit());
+            List<Column> real = super.columns();
+            List<Column> texts = real.stream()
+                    .map(column -> column.edit().nativeType(PgOid.TEXT).create())
+                    .toList();
+            columns = new AbstractSequentialList<>() {
+                @Override
+                public Column get(int index) {
+                    return texts.get(index);
+                }
+
+                @Override
+                public ListIterator<Column> listIterator(int index) {
+                    return real.listIterator(index);
+                }
+
+                @Override
+                public int size() {
+                    return real.size();
+                }
+            };
+        }
+
+        @Override
+        public List<Column> columns() {
+            return columns;
+        }
     }
 }
