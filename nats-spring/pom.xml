@@ -18,8 +18,15 @@
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
+      <!-- It asks for an older version than the one below, so an application's dependencies would not converge. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>bcprov-lts8on</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
-    <!-- For the curve keys of auth callouts, which jnats does not have. -->
+    <!-- For jnats' NKeys, and for the curve keys of auth callouts. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-lts8on</artifactId>
