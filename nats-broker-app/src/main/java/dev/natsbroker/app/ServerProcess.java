@@ -35,7 +35,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -56,7 +55,7 @@ final class ServerProcess {
     /** Null for a server without Spring properties. */
     private volatile @Nullable BaseOptions properties;
 
-    private final ReentrantLock reloading = new ReentrantLock();
+    private final Object reloading = new Object();
     private Set<ProcessSignal> ignored = Set.of();
     private volatile @Nullable ProcessLog openedLog;
     private volatile @Nullable NatsBroker broker;
@@ -284,20 +283,20 @@ final class ServerProcess {
         if (!source.hasFile() && reread == null) {
             return notReloaded("can only reload config when a file is provided using -c or --config");
         }
-        reloading.lock();
-        try {
-            if (reread == null) {
-                apply(running, base, ConfigSources.NONE);
-            } else {
-                reloadProperties(running, reread);
+        synchronized (reloading) {
+            try {
+                if (reread == null) {
+                    apply(running, base, ConfigSources.NONE);
+                } else {
+                    reloadProperties(running, reread);
+                }
+                String digest = running.options().process().configDigest();
+                log().info("Reloaded server configuration" + (digest == null ? "" : " (" + digest + ")"));
+                return null;
+            } catch (IllegalArgumentException e) {
+                return notReloaded(
+                        e.getMessage() + (e.getCause() instanceof UnusableOptionsException ? lostFiles() : ""));
             }
-            String digest = running.options().process().configDigest();
-            log().info("Reloaded server configuration" + (digest == null ? "" : " (" + digest + ")"));
-            return null;
-        } catch (IllegalArgumentException e) {
-            return notReloaded(e.getMessage() + (e.getCause() instanceof UnusableOptionsException ? lostFiles() : ""));
-        } finally {
-            reloading.unlock();
         }
     }
 
@@ -342,11 +341,8 @@ final class ServerProcess {
     /** Changes the broker once it has started, while no reload runs. */
     void betweenReloads(Consumer<NatsBroker> change) {
         NatsBroker running = ready.join();
-        reloading.lock();
-        try {
+        synchronized (reloading) {
             change.accept(running);
-        } finally {
-            reloading.unlock();
         }
     }
 

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,7 @@ final class MemoryDisk implements Disk {
     /** By path; {@link #DIRECTORY} marks a directory. */
     private final ConcurrentNavigableMap<Path, MemoryFile> entries = new ConcurrentSkipListMap<>();
     /** Guards changes to file and directory names. */
-    private final ReentrantLock names = new ReentrantLock();
+    private final Object names = new Object();
 
     private static final MemoryFile DIRECTORY = new MemoryFile();
 
@@ -72,8 +71,7 @@ final class MemoryDisk implements Disk {
 
     @Override
     public void move(Path from, Path to) throws IOException {
-        names.lock();
-        try {
+        synchronized (names) {
             require(from);
             List<Path> moved = entries.keySet().stream()
                     .filter(path -> path.startsWith(from))
@@ -84,21 +82,16 @@ final class MemoryDisk implements Disk {
                     entries.put(each.equals(from) ? to : to.resolve(from.relativize(each)), file);
                 }
             }
-        } finally {
-            names.unlock();
         }
     }
 
     @Override
     public void delete(Path path) throws IOException {
-        names.lock();
-        try {
+        synchronized (names) {
             if (!list(path).isEmpty()) {
                 throw new DirectoryNotEmptyException(path.toString());
             }
             entries.remove(path);
-        } finally {
-            names.unlock();
         }
     }
 

@@ -3,7 +3,6 @@ package dev.natsbroker.test;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The clock of a broker that runs in virtual time ({@code @EmbeddedNats(virtualTime = true)}). It stands still until a test advances it, so
@@ -20,7 +19,7 @@ public final class NatsTestClock {
 
     private final ManualClock clock;
     private final Settlement settlement;
-    private final ReentrantLock moving = new ReentrantLock();
+    private final Object moving = new Object();
 
     NatsTestClock(ManualClock clock, TestBroker broker) {
         this.clock = clock;
@@ -43,8 +42,7 @@ public final class NatsTestClock {
         if (time.isNegative()) {
             throw new IllegalArgumentException("Cannot move the clock by " + time + ": time only goes forward");
         }
-        moving.lock();
-        try {
+        synchronized (moving) {
             long left = time.toNanos();
             long shortest = Math.max(1, left / STEPS_MAX);
             long untilDue = settlement.await();
@@ -54,8 +52,6 @@ public final class NatsTestClock {
                 left -= step;
                 untilDue = settlement.await();
             }
-        } finally {
-            moving.unlock();
         }
     }
 }

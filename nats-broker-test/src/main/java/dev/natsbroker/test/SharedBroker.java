@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedBroker {
     private static final int DELETE_SECONDS_MAX = 30;
-    private static final ReentrantLock LOCK = new ReentrantLock();
+    private static final Object LOCK = new Object();
 
     /** A broker and the accounts that are open on it. */
     private record Shared(TestBroker broker, Set<String> accounts) {}
@@ -35,8 +34,7 @@ final class SharedBroker {
     private SharedBroker() {}
 
     static TestAccount open(boolean jetStream) {
-        LOCK.lock();
-        try {
+        synchronized (LOCK) {
             Shared shared = current;
             if (shared == null || !shared.broker().broker().isRunning()) { // a test may have stopped it
                 shared = new Shared(start(), new HashSet<>());
@@ -53,8 +51,6 @@ final class SharedBroker {
             shared.accounts().add(name);
             Shared its = shared;
             return TestAccount.on(shared.broker(), login, () -> close(its, name));
-        } finally {
-            LOCK.unlock();
         }
     }
 
@@ -65,8 +61,7 @@ final class SharedBroker {
     }
 
     private static void close(Shared shared, String account) {
-        LOCK.lock();
-        try {
+        synchronized (LOCK) {
             shared.accounts().remove(account);
             NatsBroker broker = shared.broker().broker();
             if (shared.accounts().isEmpty()) {
@@ -79,8 +74,6 @@ final class SharedBroker {
                 others.remove(account);
                 broker.reload(broker.options().toBuilder().accounts(others).build());
             }
-        } finally {
-            LOCK.unlock();
         }
     }
 

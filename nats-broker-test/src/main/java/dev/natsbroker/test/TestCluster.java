@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** The servers of a test broker: a standalone server or a cluster. Servers are numbered from 1. */
@@ -21,7 +20,7 @@ final class TestCluster implements AutoCloseable {
     private final List<TestServer> servers;
     private final @Nullable ClusterNetwork network;
     /** Held from the start of a change until the servers have reacted to it. */
-    private final ReentrantLock changing = new ReentrantLock();
+    private final Object changing = new Object();
 
     private TestCluster(List<TestServer> servers, @Nullable ClusterNetwork network) {
         this.servers = List.copyOf(servers);
@@ -158,12 +157,9 @@ final class TestCluster implements AutoCloseable {
     }
 
     private void mend(Runnable change) {
-        changing.lock();
-        try {
+        synchronized (changing) {
             change(change);
             awaitJetStream();
-        } finally {
-            changing.unlock();
         }
     }
 
@@ -178,12 +174,9 @@ final class TestCluster implements AutoCloseable {
     }
 
     private void change(Runnable change) {
-        changing.lock();
-        try {
+        synchronized (changing) {
             change.run();
             awaitJoined();
-        } finally {
-            changing.unlock();
         }
     }
 

@@ -9,7 +9,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ public final class NatsClock {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final NatsScheduler scheduler;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final SchedulerTimers timers;
     private final boolean canJump;
 
@@ -69,8 +68,7 @@ public final class NatsClock {
 
     /** The system's time is read on both sides, so that a scheduler in real time never seems to have jumped. */
     private long timeWithJumps() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             long before = System.nanoTime();
             long schedulerTime = scheduler.nanoTime();
             long after = System.nanoTime();
@@ -81,8 +79,6 @@ public final class NatsClock {
             lastSystemTime = before;
             lastSchedulerTime = schedulerTime;
             return after + skippedNanos;
-        } finally {
-            lock.unlock();
         }
     }
 

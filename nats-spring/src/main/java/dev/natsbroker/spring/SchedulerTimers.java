@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +22,7 @@ final class SchedulerTimers {
     private record Group(long start, Map<CompletableFuture<Boolean>, Long> deadlines) {}
 
     private final NatsScheduler scheduler;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Map<Long, Group> bySecond = new HashMap<>();
 
     SchedulerTimers(NatsScheduler scheduler) {
@@ -32,8 +31,7 @@ final class SchedulerTimers {
 
     /** Completes a timer with true after a delay, unless the scheduler is shut down. */
     void add(CompletableFuture<Boolean> timer, Duration delay) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             long deadline = scheduler.nanoTime() + delay.toNanos();
             Group present = bySecond.get(secondOf(deadline));
             boolean isFirst = present == null || deadline < present.start;
@@ -44,17 +42,12 @@ final class SchedulerTimers {
                 bySecond.put(secondOf(deadline), group);
                 runAt(deadline, () -> dissolve(group));
             }
-        } finally {
-            lock.unlock();
         }
     }
 
     private void dissolve(Group group) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             bySecond.remove(secondOf(group.start), group);
-        } finally {
-            lock.unlock();
         }
         group.deadlines.forEach((timer, deadline) -> runAt(deadline, () -> timer.complete(true)));
     }

@@ -3,7 +3,6 @@ package dev.natsbroker.autoconfigure.broker;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.disk.Disk;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +28,7 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
     private volatile BrokerOptions options;
     private final Disk disk;
     private final ApplicationEventPublisher events;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private volatile @Nullable NatsBroker broker;
     /** Whether the broker was started for a connection during bean creation, when event listeners may not exist yet. */
     private volatile boolean early;
@@ -43,29 +42,23 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
     /** Starts the broker unless it is running. It accepts clients when this method returns. */
     @Override
     public void start() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (!isRunning()) {
                 NatsBroker started = acceptingClients();
                 early = false;
                 events.publishEvent(new NatsBrokerStartedEvent(started));
             }
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Starts the broker unless it is running, and leaves the started event to {@link #start}. Returns whether that event is still pending. */
     boolean startEarly() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (!isRunning()) {
                 acceptingClients();
                 early = true;
             }
             return early;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -84,33 +77,29 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
      * @param withKeys applies the keys to the current options
      */
     void useKeys(UnaryOperator<BrokerOptions> withKeys) {
-        lock.lock();
-        try {
-            NatsBroker running = broker;
-            if (running != null && running.isRunning()) {
-                // Uses the current options, which may have been reloaded since the start.
-                running.reload(withKeys.apply(running.options()));
+        synchronized (lock) {
+            try {
+                NatsBroker running = broker;
+                if (running != null && running.isRunning()) {
+                    // Uses the current options, which may have been reloaded since the start.
+                    running.reload(withKeys.apply(running.options()));
+                }
+                options = withKeys.apply(options);
+                log.info("The broker now uses the reloaded certificates of its SSL bundle");
+            } catch (RuntimeException e) {
+                log.error("The broker keeps its old certificates: the reloaded ones cannot be used", e);
             }
-            options = withKeys.apply(options);
-            log.info("The broker now uses the reloaded certificates of its SSL bundle");
-        } catch (RuntimeException e) {
-            log.error("The broker keeps its old certificates: the reloaded ones cannot be used", e);
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Stops the broker if it is running. */
     @Override
     public void stop() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             NatsBroker stopped = stopBroker();
             if (stopped != null) {
                 events.publishEvent(new NatsBrokerStoppedEvent(stopped));
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -126,11 +115,8 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
     /** Stops a broker that the context did not stop, for instance because the context failed to start. */
     @Override
     public void destroy() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             stopBroker();
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -13,8 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -34,7 +32,7 @@ final class EarlyProvisioning implements BeanPostProcessor, BeanFactoryInitializ
 
     private final ConfigurableListableBeanFactory beans;
     private final List<Object> declarations = new CopyOnWriteArrayList<>();
-    private final Lock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** How many declarations the last attempt knew. */
     private int attempted = -1;
@@ -78,8 +76,7 @@ final class EarlyProvisioning implements BeanPostProcessor, BeanFactoryInitializ
 
     private void createMissing(
             NatsConnectionFactory factory, Connection connection, NatsProperties.JetStream properties) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (attempted < declarations.size()) {
                 attempted = declarations.size();
                 topology(properties)
@@ -87,8 +84,6 @@ final class EarlyProvisioning implements BeanPostProcessor, BeanFactoryInitializ
                                         factory, topology, properties.getProvision(), properties.getProvisionTimeout())
                                 .createMissing(connection));
             }
-        } finally {
-            lock.unlock();
         }
     }
 

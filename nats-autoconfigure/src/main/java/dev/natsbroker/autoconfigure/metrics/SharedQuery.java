@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
@@ -23,7 +21,7 @@ final class SharedQuery<T> {
 
     private final SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("nats-meters-");
     private final Supplier<T> query;
-    private final Lock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private @Nullable Run<T> last;
 
     SharedQuery(Supplier<T> query) {
@@ -34,12 +32,9 @@ final class SharedQuery<T> {
     /** Empty if the query has failed or is late. */
     Optional<T> result() {
         Run<T> run;
-        lock.lock();
-        try {
+        synchronized (lock) {
             run = last == null || last.isOutdated() ? start() : last;
             last = run;
-        } finally {
-            lock.unlock();
         }
         return run.timely().join();
     }

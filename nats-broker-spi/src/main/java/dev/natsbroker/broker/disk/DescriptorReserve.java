@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apiguardian.api.API;
 
 /**
@@ -51,7 +50,7 @@ public final class DescriptorReserve {
 
     private final int size;
     private final Opener<Closeable> placeholders;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Deque<Closeable> held = new ArrayDeque<>();
 
     /** An empty reserve for {@code size} of the {@code placeholders}. */
@@ -75,14 +74,11 @@ public final class DescriptorReserve {
 
     /** Takes as many of the missing descriptors as there are; returns how full the reserve is then, from 0 to 1. */
     public double fill() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (held.size() < size) {
                 takeAllButSpares();
             }
             return size == 0 ? 1 : (double) held.size() / size;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -106,14 +102,11 @@ public final class DescriptorReserve {
 
     /** Frees the descriptors; returns whether there were any. */
     public boolean release() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             boolean any = !held.isEmpty();
             held.forEach(DescriptorReserve::close);
             held.clear();
             return any;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -136,12 +129,9 @@ public final class DescriptorReserve {
         if (!isExhausted(failure)) {
             throw failure;
         }
-        lock.lock(); // no listener may fill the reserve in between
-        try {
+        synchronized (lock) { // no listener may fill the reserve in between
             release();
             return opener.open();
-        } finally {
-            lock.unlock();
         }
     }
 

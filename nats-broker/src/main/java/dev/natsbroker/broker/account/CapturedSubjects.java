@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -35,13 +34,13 @@ public final class CapturedSubjects {
         }
     }
 
-    private final ReentrantLock changing = new ReentrantLock();
+    private final Object changing = new Object();
     private final Map<String, OfStream> byStream = new ConcurrentHashMap<>();
     private final ConcurrentFilters ofStreams = new ConcurrentFilters();
     private final ConcurrentFilters ofSchedules = new ConcurrentFilters();
 
     /** Importers take it while they hold their own {@link #changing}. It is a second lock, because accounts can import from each other. */
-    private final ReentrantLock changingImporters = new ReentrantLock();
+    private final Object changingImporters = new Object();
 
     private final ConcurrentFilters ofImporters = new ConcurrentFilters();
     private volatile List<StreamImport> streamImports = List.of();
@@ -52,8 +51,7 @@ public final class CapturedSubjects {
     /** Replaces the subjects of a stream; none if it was deleted. */
     public void ofStream(String name, List<String> subjects, boolean allowsSchedules) {
         OfStream now = new OfStream(subjects, allowsSchedules);
-        changing.lock();
-        try {
+        synchronized (changing) {
             OfStream before = byStream.getOrDefault(name, OfStream.NONE);
             if (!now.equals(before)) {
                 // In this order, readers never miss a subject that stays.
@@ -65,8 +63,6 @@ public final class CapturedSubjects {
                 before.scheduling().forEach(ofSchedules::remove);
                 byStream.compute(name, (key, old) -> subjects.isEmpty() ? null : now);
             }
-        } finally {
-            changing.unlock();
         }
     }
 
@@ -77,15 +73,12 @@ public final class CapturedSubjects {
 
     /** Replaces all stream imports. */
     public void ofStreamImports(List<StreamImport> now) {
-        changing.lock();
-        try {
+        synchronized (changing) {
             for (OfStream stream : byStream.values()) {
                 tellExporters(now, stream, ConcurrentFilters::add);
                 tellExporters(streamImports, stream, ConcurrentFilters::remove);
             }
             streamImports = List.copyOf(now);
-        } finally {
-            changing.unlock();
         }
     }
 
@@ -94,15 +87,12 @@ public final class CapturedSubjects {
             List<StreamImport> imports, OfStream stream, BiConsumer<ConcurrentFilters, byte[]> change) {
         for (StreamImport imported : imports) {
             CapturedSubjects exporter = imported.exporter().captured();
-            exporter.changingImporters.lock();
-            try {
+            synchronized (exporter.changingImporters) {
                 stream.capturing()
                         .map(imported.subjects().reversed()::mapFilter)
                         .filter(Objects::nonNull)
                         .filter(CapturedSubjects::isCapturing)
                         .forEach(filter -> change.accept(exporter.ofImporters, filter));
-            } finally {
-                exporter.changingImporters.unlock();
             }
         }
     }

@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -40,7 +39,7 @@ public final class Interest {
     private static final PrefixedSubjects[] PREFIXED = PrefixedSubjects.values();
 
     private final SubjectIndex<Subscription> index = new SubjectIndex<>();
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private volatile AtomicIntegerArray stripes = new AtomicIntegerArray(FIRST_STRIPES);
     private final AtomicInteger wildcards = new AtomicInteger();
     /** Incremented on every change, after the generations, so a thread that sees it change also sees the new generations. */
@@ -91,8 +90,7 @@ public final class Interest {
      * @return the further steps, each of which returns whether another has to follow; null if none is needed
      */
     public @Nullable BooleanSupplier followInSteps(Predicate<Subscription> counted, InterestListener listener) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             UncountedSubscriptions rest = new UncountedSubscriptions(index.size());
             index.forEach(entry -> rest.add(entry.value()));
             InterestCounts counts = new InterestCounts(counted, Grouping.NONE);
@@ -100,27 +98,19 @@ public final class Interest {
             counts.add(listener);
             feeds.add(counts);
             return rest.isEmpty() ? null : () -> countNext(rest, counts);
-        } finally {
-            lock.unlock();
         }
     }
 
     private boolean countNext(UncountedSubscriptions rest, InterestCounts counts) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             rest.count(counts, STEP);
             return !rest.isEmpty();
-        } finally {
-            lock.unlock();
         }
     }
 
     private void follow(Predicate<Subscription> counted, Grouping grouping, InterestListener listener) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             countsOf(counted, grouping).add(listener);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -142,11 +132,8 @@ public final class Interest {
 
     /** Removes a {@code listener} that was registered with {@link #follow}. */
     public void unfollow(InterestListener listener) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             feeds.removeIf(counts -> counts.remove(listener));
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -155,21 +142,15 @@ public final class Interest {
      * spuriously, must not block, and must not call back into this object.
      */
     public void watch(byte[] subject, Runnable onChange) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             watches.add(subject, onChange);
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Removes a watch that was registered with the same {@code onChange}. */
     public void unwatch(byte[] subject, Runnable onChange) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             watches.remove(subject, onChange);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -186,8 +167,7 @@ public final class Interest {
 
     /** Adds a subscription. Publishers see it when this returns. */
     public void add(Subscription subscription) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             countSelective(subscription.subject(), 1); // first, so that no cache keeps it for a whole prefix
             SubjectIndex.Entry<Subscription> entry =
                     index.insert(subscription.subject(), subscription.queue(), subscription);
@@ -196,8 +176,6 @@ public final class Interest {
             subscription.share(entry.subject(), entry.queue());
             moveGeneration(subscription.subject());
             notifyFollowers(subscription, subscription.weight());
-        } finally {
-            lock.unlock();
         }
         ImportedStreams streams = imported;
         if (streams != null) {
@@ -239,15 +217,12 @@ public final class Interest {
 
     /** Sets the number of {@code members} that a remote server has in the queue group of {@code subscription}. */
     public void weigh(Subscription subscription, int members) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             int more = members - subscription.weight();
             subscription.weight(members);
             if (subscription.indexEntry() != null) { // a reload may add or remove a shadow concurrently
                 notifyFollowers(subscription, more);
             }
-        } finally {
-            lock.unlock();
         }
         ImportedStreams streams = imported;
         if (streams != null) {
@@ -257,14 +232,11 @@ public final class Interest {
 
     /** Has other servers stop sending to a subscription, which still gets what they have sent, until it is removed. Idempotent. */
     public void withdraw(Subscription subscription) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (subscription.indexEntry() != null) {
                 notifyFollowers(subscription, -subscription.weight());
                 subscription.markWithdrawn();
             }
-        } finally {
-            lock.unlock();
         }
         ImportedStreams streams = imported;
         if (streams != null) {
@@ -275,8 +247,7 @@ public final class Interest {
     /** Removes a subscription. Publishers no longer see it when this returns. Idempotent. */
     public void remove(Subscription subscription) {
         subscription.close();
-        lock.lock();
-        try {
+        synchronized (lock) {
             Object entry = subscription.indexEntry();
             if (entry != null) {
                 subscription.indexEntry(null);
@@ -285,8 +256,6 @@ public final class Interest {
                 moveGeneration(subscription.subject());
                 notifyFollowers(subscription, -subscription.weight());
             }
-        } finally {
-            lock.unlock();
         }
         ImportedStreams streams = imported;
         if (streams != null) {
@@ -303,12 +272,9 @@ public final class Interest {
 
     /** The account was removed. The server's own subscriptions end with it, so nobody would give back the nodes that they have inherited. */
     void release() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             isReleased = true;
             inheritedNodes.set(0);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -377,11 +343,8 @@ public final class Interest {
 
     /** The number of subscriptions. */
     public int size() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return index.size();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -398,11 +361,8 @@ public final class Interest {
     /** Visits a snapshot of the subscriptions, so that monitoring does not block subscribers. */
     public void forEach(Consumer<Subscription> action) {
         List<Subscription> all;
-        lock.lock();
-        try {
+        synchronized (lock) {
             all = present();
-        } finally {
-            lock.unlock();
         }
         all.forEach(action);
     }

@@ -8,13 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 
 /** The names of an account's streams, on whichever server of the cluster. Thread-safe. */
 public final class StreamNames {
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final ConcurrentFilters asTokens = new ConcurrentFilters();
-    private final ReentrantLock changing = new ReentrantLock();
+    private final Object changing = new Object();
     private final Map<Runnable, String> watches = new ConcurrentHashMap<>();
 
     StreamNames() {}
@@ -48,8 +47,7 @@ public final class StreamNames {
     }
 
     private boolean change(String name, boolean exists) {
-        changing.lock();
-        try {
+        synchronized (changing) {
             boolean isChange = exists ? names.add(name) : names.remove(name);
             if (isChange && exists) {
                 asTokens.add(name.getBytes(StandardCharsets.UTF_8));
@@ -57,8 +55,6 @@ public final class StreamNames {
                 asTokens.remove(name.getBytes(StandardCharsets.UTF_8));
             }
             return isChange;
-        } finally {
-            changing.unlock();
         }
     }
 

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,7 @@ public final class PasswordChecks {
 
     private final Executor threads;
     private final BrokerClock clock;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final FairQueue<Check> waiting = new FairQueue<>();
     private final Map<String, VerifiedPassword> verified = new LinkedHashMap<>(16, 0.75f, true);
     private final Set<ByteBuffer> failedDigests = new LinkedHashSet<>();
@@ -168,11 +167,8 @@ public final class PasswordChecks {
     }
 
     private <T> T locked(Supplier<T> step) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return step.get();
-        } finally {
-            lock.unlock();
         }
     }
 }

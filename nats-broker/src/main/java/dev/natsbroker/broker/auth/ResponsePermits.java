@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,7 @@ public final class ResponsePermits {
     private final int maxMessages;
     private final long expiresNanos;
     private final LongSupplier nanoClock;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Map<Reply, Permit> permits = new LinkedHashMap<>();
     private boolean isClosed;
 
@@ -46,8 +45,7 @@ public final class ResponsePermits {
     public boolean allow(byte[] b, int off, int len) {
         Reply reply = new Reply(Arrays.copyOfRange(b, off, off + len));
         long now = nanoClock.getAsLong();
-        lock.lock();
-        try {
+        synchronized (lock) {
             dropExpired(now);
             remove(reply);
             int before = permits.size();
@@ -62,30 +60,22 @@ public final class ResponsePermits {
                 share.add(reply.heapBytes());
             }
             return hasKeptAll;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Frees the expired permits of a connection that may get no further request. */
     public void expire() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             dropExpired(nanoClock.getAsLong());
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Ends all permits, and takes no more. */
     public void close() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             isClosed = true;
             permits.clear();
             share.set(0);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -99,8 +89,7 @@ public final class ResponsePermits {
     public boolean use(byte[] b, int off, int len) {
         Reply reply = new Reply(Arrays.copyOfRange(b, off, off + len));
         long now = nanoClock.getAsLong();
-        lock.lock();
-        try {
+        synchronized (lock) {
             Permit permit = permits.get(reply);
             if (permit == null || isExpired(permit, now)) {
                 return false;
@@ -110,17 +99,12 @@ public final class ResponsePermits {
                 remove(reply);
             }
             return true;
-        } finally {
-            lock.unlock();
         }
     }
 
     int size() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return permits.size();
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -8,7 +8,6 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +38,7 @@ public final class SubjectAliases {
     private static final int LONG_ACK_TOKENS = 11;
     private static final int LONG_FLOW_CONTROL_TOKENS = 7;
 
-    private final ReentrantLock changing = new ReentrantLock();
+    private final Object changing = new Object();
     private final Map<String, String> wholeByPartition = new ConcurrentHashMap<>();
     private final ConcurrentFilters wholes = new ConcurrentFilters();
     private volatile byte[][] apis = {};
@@ -53,8 +52,7 @@ public final class SubjectAliases {
     public void ofStream(String name, Map<String, String> metadata) {
         String whole = metadata.getOrDefault("partition.of", "");
         boolean isPartition = Subjects.isValid(whole) && name.startsWith(whole + '-');
-        changing.lock();
-        try {
+        synchronized (changing) {
             String before = isPartition ? wholeByPartition.put(name, whole) : wholeByPartition.remove(name);
             if (isPartition) {
                 wholes.add(bytes(whole));
@@ -62,8 +60,6 @@ public final class SubjectAliases {
             if (before != null) {
                 wholes.remove(bytes(before));
             }
-        } finally {
-            changing.unlock();
         }
     }
 

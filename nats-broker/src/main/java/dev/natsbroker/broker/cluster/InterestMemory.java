@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
@@ -17,7 +16,7 @@ final class InterestMemory {
     private static final int UNCOUNTED_PART = 3;
 
     private final long bytesMax;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Set<Share> holders = new LinkedHashSet<>();
     private final HeapBudget budget;
     private final HeapBudget.Share counted;
@@ -63,8 +62,7 @@ final class InterestMemory {
         /** @param inheritedBytes the nodes that removed subscriptions have left to others, which would otherwise grow without a limit */
         boolean reserve(int bytes, long inheritedBytes) {
             Share largest;
-            lock.lock();
-            try {
+            synchronized (lock) {
                 if (isClosed) {
                     return false;
                 }
@@ -78,8 +76,6 @@ final class InterestMemory {
                 // immediately, or a second one would be closed meanwhile.
                 largest = Collections.max(holders, Comparator.comparingLong(share -> share.held));
                 largest.close();
-            } finally {
-                lock.unlock();
             }
             largest.rejection.accept("Maximum Subscriptions Exceeded: remote subscriptions are limited to "
                     + (bytesMax >> 20) + " MB, or less if the heap has other uses, and this connection uses the most."
@@ -88,27 +84,21 @@ final class InterestMemory {
         }
 
         void release(int bytes) {
-            lock.lock();
-            try {
+            synchronized (lock) {
                 if (!isClosed) {
                     held -= bytes;
                     add(-bytes);
                 }
-            } finally {
-                lock.unlock();
             }
         }
 
         /** Releases all memory, and rejects further reservations. */
         void close() {
-            lock.lock();
-            try {
+            synchronized (lock) {
                 isClosed = true;
                 holders.remove(this);
                 add(-held);
                 held = 0;
-            } finally {
-                lock.unlock();
             }
         }
     }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the traffic to and from other servers, including that of closed connections. Thread-safe. */
@@ -18,7 +17,7 @@ public final class PeerStatistics {
     private static final String GATEWAY = "Gateway";
     private static final String LEAF_NODE = "Leafnode";
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Set<PeerConnection> open = new HashSet<>();
     private PeerTraffic ended = PeerTraffic.NONE;
     private final Map<String, Long> slow = new ConcurrentHashMap<>();
@@ -30,22 +29,16 @@ public final class PeerStatistics {
     public PeerStatistics() {}
 
     void opened(PeerConnection connection) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             open.add(connection);
-        } finally {
-            lock.unlock();
         }
     }
 
     void ended(PeerConnection connection, CloseReason reason) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (open.remove(connection)) {
                 ended = ended.plus(connection.traffic());
             }
-        } finally {
-            lock.unlock();
         }
         switch (reason) {
             case SLOW_CONSUMER_PENDING_BYTES, SLOW_CONSUMER_WRITE_DEADLINE ->
@@ -57,11 +50,8 @@ public final class PeerStatistics {
 
     /** The open connections of a kind, including unauthenticated ones. */
     List<PeerConnection> open(String kind) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return open.stream().filter(each -> each.kindName().equals(kind)).toList();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -72,15 +62,12 @@ public final class PeerStatistics {
 
     /** The total traffic since startup. */
     public PeerTraffic traffic() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             PeerTraffic sum = ended;
             for (PeerConnection connection : open) {
                 sum = sum.plus(connection.traffic());
             }
             return sum;
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -54,7 +53,7 @@ public final class Clients {
     private final AtomicLong stalledClients = new AtomicLong();
     private final FailedSignIns failedSignIns = new FailedSignIns();
     /** Guards the ring of closed clients, which is accessed only once per connection, and by monitoring. */
-    private final ReentrantLock closedLock = new ReentrantLock();
+    private final Object closedLock = new Object();
 
     private final ArrayDeque<ClosedClient> closed = new ArrayDeque<>();
     private final long closedBytesMax = HeapPlan.closedClients();
@@ -177,8 +176,7 @@ public final class Clients {
         }
         countReason(reason);
         ClosedClient ended = new ClosedClient(client.snapshot(keepsSubscriptions(client)), reason, clock.now());
-        closedLock.lock();
-        try {
+        synchronized (closedLock) {
             open.remove(client.id());
             openCount.decrementAndGet();
             countForAccount(ended, client.loop().router().batch());
@@ -187,8 +185,6 @@ public final class Clients {
             while (closed.size() > settings.maxClosedClients() || closedBytes > closedBytesMax) {
                 closedBytes -= closed.removeFirst().textBytes();
             }
-        } finally {
-            closedLock.unlock();
         }
         client.loop().tryExecute(decoderOf(client.loop())::forgetSender);
         watcher.closed(ended);
@@ -299,12 +295,9 @@ public final class Clients {
      * is thus counted exactly once, and the sums never decrease.
      */
     public List<ClientConnection> openWhile(Runnable ofClosed) {
-        closedLock.lock();
-        try {
+        synchronized (closedLock) {
             ofClosed.run();
             return List.copyOf(open.values());
-        } finally {
-            closedLock.unlock();
         }
     }
 
@@ -315,11 +308,8 @@ public final class Clients {
 
     /** The most recently closed connections, oldest first. */
     public List<ClosedClient> closed() {
-        closedLock.lock();
-        try {
+        synchronized (closedLock) {
             return new ArrayList<>(closed);
-        } finally {
-            closedLock.unlock();
         }
     }
 

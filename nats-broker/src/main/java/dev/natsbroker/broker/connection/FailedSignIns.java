@@ -5,7 +5,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The recent failures at the console's port by address, and how long the next sign-in from there waits. Thread-safe.
@@ -26,33 +25,27 @@ final class FailedSignIns {
 
     private record Failures(long count, long lastNanos) {}
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     /** In the order of their last failures. */
     private final Map<String, Failures> byNetwork = new LinkedHashMap<>();
 
     /** A success resets nothing: whoever has one login could otherwise guess the others at full speed. */
     void add(String address, long nowNanos) {
         String network = networkOf(address);
-        lock.lock();
-        try {
+        synchronized (lock) {
             long count = countOf(network, nowNanos) + 1;
             byNetwork.remove(network);
             byNetwork.put(network, new Failures(count, nowNanos));
             if (byNetwork.size() > ADDRESSES_MAX) {
                 byNetwork.remove(byNetwork.keySet().iterator().next());
             }
-        } finally {
-            lock.unlock();
         }
     }
 
     long delayNanos(String address, long nowNanos) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             long doublings = countOf(networkOf(address), nowNanos) - FAILURES_WITHOUT_DELAY;
             return doublings < 0 ? 0 : FIRST_DELAY_NANOS << Math.min(doublings, DOUBLINGS_MAX);
-        } finally {
-            lock.unlock();
         }
     }
 

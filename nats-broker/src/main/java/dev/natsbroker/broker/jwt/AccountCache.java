@@ -5,7 +5,6 @@ import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Tracks which resolved accounts need not be fetched again: the most recently used ones, for a limited time. Evicted accounts stay in effect,
@@ -19,7 +18,7 @@ final class AccountCache {
     private final long limit;
     private final long ttlNanos;
     private final BrokerClock clock;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** When each account was added, in order of last use. */
     private final Map<String, Long> addedNanos = new LinkedHashMap<>();
@@ -35,18 +34,14 @@ final class AccountCache {
 
     /** Adds an account, or restarts its time to live. */
     void add(String account) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             putLast(account, clock.nanoTime());
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Returns whether the account was cached. It is afterwards, so that only one of many concurrent logins fetches it. */
     boolean use(String account) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             Long added = addedNanos.get(account);
             if (added != null && isFresh(added)) {
                 putLast(account, added);
@@ -54,40 +49,29 @@ final class AccountCache {
             }
             putLast(account, clock.nanoTime());
             return false;
-        } finally {
-            lock.unlock();
         }
     }
 
     boolean has(String account) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             Long added = addedNanos.get(account);
             return added != null && isFresh(added);
-        } finally {
-            lock.unlock();
         }
     }
 
     void delete(String account, long seconds) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             deletedSeconds.putLast(account, Math.max(seconds, deletedAt(account)));
             if (deletedSeconds.size() > DELETIONS_MAX) {
                 deletedSeconds.pollFirstEntry();
             }
-        } finally {
-            lock.unlock();
         }
     }
 
     /** {@link JwtOrder#NEVER} if no deletion is known. */
     long deletedAt(String account) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return deletedSeconds.getOrDefault(account, JwtOrder.NEVER);
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,7 @@ public final class StoredAccounts implements AccountRegistry {
     private final Supplier<TrustedOperators> operators;
     private final Consumer<Collection<String>> onChange;
     private final long limit;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** The accounts that count towards the limit; null until the directory has been listed. Changed under the lock. */
     private volatile @Nullable Set<String> counted;
@@ -232,13 +231,12 @@ public final class StoredAccounts implements AccountRegistry {
     }
 
     private <T> T locked(FolderWork<T> work) {
-        lock.lock();
-        try {
-            return work.run();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            lock.unlock();
+        synchronized (lock) {
+            try {
+                return work.run();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 

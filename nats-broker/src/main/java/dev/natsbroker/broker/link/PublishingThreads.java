@@ -2,7 +2,6 @@ package dev.natsbroker.broker.link;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The publishing threads of a broker: its event loops, and other registered threads. Each has an index, under which receivers store its staged
@@ -11,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class PublishingThreads {
     private final LoopContext[] loops;
     private final List<CrossLoopDelivery> crossLoopDeliveries = new CopyOnWriteArrayList<>();
-    private final ReentrantLock adding = new ReentrantLock();
+    private final Object adding = new Object();
 
     /** @param loops the contexts of the event loops by index, each set once it is created */
     PublishingThreads(LoopContext[] loops) {
@@ -20,13 +19,10 @@ public final class PublishingThreads {
 
     /** Registers a thread; returns its cross-loop delivery, which holds its index. */
     CrossLoopDelivery add() {
-        adding.lock();
-        try {
+        synchronized (adding) {
             CrossLoopDelivery added = new CrossLoopDelivery(crossLoopDeliveries.size(), loops);
             crossLoopDeliveries.add(added);
             return added;
-        } finally {
-            adding.unlock();
         }
     }
 

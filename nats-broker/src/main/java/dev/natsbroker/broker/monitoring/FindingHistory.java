@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,7 @@ public final class FindingHistory {
 
     private record Trend(Growth growth, Moment sampled) {}
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Map<String, Seen> seen = new HashMap<>();
     private final Map<String, Trend> trends = new HashMap<>();
     private final Map<String, Seen> changes = new HashMap<>();
@@ -94,11 +93,8 @@ public final class FindingHistory {
     }
 
     private <T> T locked(Supplier<T> action) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return action.get();
-        } finally {
-            lock.unlock();
         }
     }
 }

@@ -1,13 +1,12 @@
 package dev.natsbroker.broker.monitoring;
 
 import dev.natsbroker.broker.runtime.ServerLog;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** The pages of one broker, created on first use to keep startup fast. Thread-safe. */
 public final class SharedPages implements Pages.Factory {
     private final Pages.Factory factory;
-    private final ReentrantLock making = new ReentrantLock();
+    private final Object making = new Object();
     private @Nullable Pages pages;
 
     public SharedPages(Pages.Factory factory) {
@@ -16,16 +15,13 @@ public final class SharedPages implements Pages.Factory {
 
     @Override
     public Pages pagesOf(BrokerView view, ServerLog log, String basePath) {
-        making.lock();
-        try {
+        synchronized (making) {
             Pages made = pages;
             if (made == null) {
                 made = factory.pagesOf(view, log, basePath);
                 pages = made;
             }
             return made;
-        } finally {
-            making.unlock();
         }
     }
 

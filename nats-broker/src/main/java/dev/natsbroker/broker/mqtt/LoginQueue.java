@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
@@ -33,7 +32,7 @@ final class LoginQueue {
 
     private final BrokerClock clock;
     private final Supplier<BrokerOptions> options;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Map<String, AccountLogins> accounts = new HashMap<>();
 
     LoginQueue(BrokerClock clock, Supplier<BrokerOptions> options) {
@@ -43,19 +42,15 @@ final class LoginQueue {
 
     /** Returns true if the applicant may log in at once; otherwise it is told when. */
     boolean enter(String account, Applicant applicant) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return accounts.computeIfAbsent(account, absent -> new AccountLogins())
                     .enter(applicant);
-        } finally {
-            lock.unlock();
         }
     }
 
     /** The applicant is admitted or closed. */
     void leave(String account, Applicant applicant) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             AccountLogins logins = accounts.get(account);
             if (logins != null) {
                 logins.leave(applicant);
@@ -63,8 +58,6 @@ final class LoginQueue {
                     accounts.remove(account);
                 }
             }
-        } finally {
-            lock.unlock();
         }
     }
 

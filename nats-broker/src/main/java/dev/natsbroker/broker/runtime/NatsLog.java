@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +71,7 @@ public final class NatsLog implements ServerLog, AutoCloseable {
     private final OutputStream standardError;
     private final SyslogConnection.DatagramOpener datagrams;
     private final boolean colored;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private volatile Settings settings;
     private LogDestination destination;
     private boolean closed;
@@ -188,15 +187,14 @@ public final class NatsLog implements ServerLog, AutoCloseable {
         if (!isEnabled(level)) {
             return;
         }
-        lock.lock();
-        try {
-            if (!closed) {
-                destination.write(level.severity(), UrlSecrets.hide(text));
+        synchronized (lock) {
+            try {
+                if (!closed) {
+                    destination.write(level.severity(), UrlSecrets.hide(text));
+                }
+            } catch (IOException | RuntimeException e) {
+                reportOnce(e);
             }
-        } catch (IOException | RuntimeException e) {
-            reportOnce(e);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -235,41 +233,32 @@ public final class NatsLog implements ServerLog, AutoCloseable {
      * @throws IOException if the new destination cannot be opened; nothing is changed then
      */
     public void reconfigure(Settings newSettings) throws IOException {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (newSettings.writesLike(settings)) {
                 settings = newSettings;
             } else {
                 switchTo(newSettings);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
     private void switchTo(Settings newSettings) throws IOException {
-        lock.lock();
-        try {
+        synchronized (lock) {
             LogDestination before = destination;
             destination = open(newSettings);
             settings = newSettings;
             closed = false;
             failureReported = false;
             closeQuietly(before);
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Closes the destination; later lines are dropped. */
     @Override
     public void close() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             closed = true;
             closeQuietly(destination);
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -45,7 +45,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * services, so they are made one at a time under a lock.
  */
 public final class BrokerRuntime {
-    private final ReentrantLock lifecycle = new ReentrantLock();
+    private final Object lifecycle = new Object();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Services services = new Services();
     private final LoginServices logins;
@@ -142,19 +141,18 @@ public final class BrokerRuntime {
     public void start(@Nullable Runnable reloadOnRequest) throws IOException {
         StartBanner banner = new StartBanner(state, server.log());
         banner.printHead(server.network().transport());
-        lifecycle.lock();
-        try {
-            configuration.applied(state.options(), List.of());
-            openServices(
-                    reloadOnRequest == null ? null : () -> configuration.attempt(reloadOnRequest, state.options()));
-            services.start();
-            state.markRunning(true);
-        } catch (IOException | RuntimeException e) {
-            release();
-            stopped.countDown();
-            throw e;
-        } finally {
-            lifecycle.unlock();
+        synchronized (lifecycle) {
+            try {
+                configuration.applied(state.options(), List.of());
+                openServices(
+                        reloadOnRequest == null ? null : () -> configuration.attempt(reloadOnRequest, state.options()));
+                services.start();
+                state.markRunning(true);
+            } catch (IOException | RuntimeException e) {
+                release();
+                stopped.countDown();
+                throw e;
+            }
         }
         banner.printReady();
     }
@@ -370,11 +368,8 @@ public final class BrokerRuntime {
     }
 
     private void locked(Runnable change) {
-        lifecycle.lock();
-        try {
+        synchronized (lifecycle) {
             change.run();
-        } finally {
-            lifecycle.unlock();
         }
     }
 

@@ -4,7 +4,6 @@ import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.Timers;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 
 /** Limits the number of TLS handshakes per second, and logs once a second how many it rejected. Thread-safe. */
 final class HandshakeLimiter {
@@ -14,7 +13,7 @@ final class HandshakeLimiter {
     private final BrokerClock clock;
     private final ServerLog log;
     /** Acquired once for each TLS connection. */
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     private long begun;
     private long refused;
@@ -37,8 +36,7 @@ final class HandshakeLimiter {
         if (limit <= 0) {
             return true;
         }
-        lock.lock();
-        try {
+        synchronized (lock) {
             long now = clock.nanoTime();
             if (now - secondStart >= SECOND_NANOS) {
                 secondStart = now;
@@ -52,19 +50,14 @@ final class HandshakeLimiter {
                 timers.after(SECOND_NANOS, this::report);
             }
             return false;
-        } finally {
-            lock.unlock();
         }
     }
 
     private void report() {
         long count;
-        lock.lock();
-        try {
+        synchronized (lock) {
             count = refused;
             refused = 0;
-        } finally {
-            lock.unlock();
         }
         log.warn("Rejected " + count + " connections due to TLS rate limiting");
     }

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +44,7 @@ public final class HttpFetcher {
     private final Function<String, CompletableFuture<List<InetAddress>>> lookup;
     private final Supplier<@Nullable ProxySelector> proxies;
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private @Nullable EventLoopGroup thread;
     private int pending;
 
@@ -175,29 +174,23 @@ public final class HttpFetcher {
     }
 
     private EventLoop acquireLoop() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (thread == null) {
                 thread = new MultiThreadIoEventLoopGroup(
                         1, new DefaultThreadFactory("nats-http", true), NioIoHandler.newFactory());
             }
             pending++;
             return thread.next();
-        } finally {
-            lock.unlock();
         }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the thread's end
     private void releaseLoop() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (--pending == 0 && thread != null) {
                 thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
                 thread = null;
             }
-        } finally {
-            lock.unlock();
         }
     }
 }

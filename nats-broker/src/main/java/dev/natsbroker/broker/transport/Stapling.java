@@ -15,7 +15,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ final class Stapling {
     static final String SWITCH = "jdk.tls.server.enableStatusRequestExtension";
 
     /** Guards the switch among the brokers of a JVM. */
-    private static final ReentrantLock SWITCH_LOCK = new ReentrantLock();
+    private static final Object SWITCH_LOCK = new Object();
 
     /** The system property for how many milliseconds a handshake waits for the responder. */
     private static final String TIMEOUT = "jdk.tls.stapling.responseTimeout";
@@ -117,17 +116,17 @@ final class Stapling {
 
     /** Creates a TLS context. The switch is on only meanwhile, so that the other TLS servers of the JVM stay as they are. */
     static <T> T withSwitch(boolean on, Supplier<T> creation) {
-        SWITCH_LOCK.lock();
-        String before = on ? System.setProperty(SWITCH, "true") : null;
-        try {
-            return creation.get();
-        } finally {
-            if (before != null) {
-                System.setProperty(SWITCH, before);
-            } else if (on) {
-                System.clearProperty(SWITCH);
+        synchronized (SWITCH_LOCK) {
+            String before = on ? System.setProperty(SWITCH, "true") : null;
+            try {
+                return creation.get();
+            } finally {
+                if (before != null) {
+                    System.setProperty(SWITCH, before);
+                } else if (on) {
+                    System.clearProperty(SWITCH);
+                }
             }
-            SWITCH_LOCK.unlock();
         }
     }
 

@@ -5,7 +5,6 @@ import dev.natsbroker.broker.runtime.ClockWatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongBinaryOperator;
 
 /**
@@ -24,7 +23,7 @@ public final class AgreedClock implements BrokerClock {
     private record Setting(long comparedAt, long correction) {}
 
     private final BrokerClock machine;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final ClockWatch watch;
     private volatile Setting setting;
 
@@ -51,8 +50,7 @@ public final class AgreedClock implements BrokerClock {
     }
 
     private Setting compare() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             long correction = setting.correction;
             long date;
             long moved;
@@ -65,8 +63,6 @@ public final class AgreedClock implements BrokerClock {
             } while (Math.abs(moved) > TOLERANCE.toNanos());
             setting = new Setting(date, correction);
             return setting;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -77,12 +73,9 @@ public final class AgreedClock implements BrokerClock {
 
     /** Sets the correction to what a function makes of the machine's time and the present correction, without a jump in between. */
     void correct(LongBinaryOperator decision) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             Setting before = compare();
             setting = new Setting(before.comparedAt, decision.applyAsLong(before.comparedAt, before.correction));
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -11,7 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +68,7 @@ public final class LinkLosses {
         private @Nullable Loss unconfirmed;
     }
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Map<Key, History> links = new HashMap<>();
 
     /** Oldest first. */
@@ -80,15 +79,12 @@ public final class LinkLosses {
     /** Records a connection whose handshake is complete. Times are readings of one monotonic clock. */
     public Established established(Kind kind, String serverId, String name, long now) {
         Key key = new Key(kind, serverId, name);
-        lock.lock();
-        try {
+        synchronized (lock) {
             History history = links.computeIfAbsent(key, first -> new History());
             disconnected.remove(key);
             history.connections++;
             confirmLoss(kind, history, now);
             return new Established(key, history, now);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -121,16 +117,13 @@ public final class LinkLosses {
 
     /** The links that were lost lately, the most often lost first. */
     public List<Lost> recent(long now) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return links.entrySet().stream()
                     .filter(link -> link.getValue().count > 0)
                     .map(link -> describe(link.getKey(), link.getValue(), now))
                     .filter(lost -> lost.ago.compareTo(PERIOD) < 0)
                     .sorted(Comparator.comparingLong(Lost::count).reversed().thenComparing(Lost::server))
                     .toList();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -159,8 +152,7 @@ public final class LinkLosses {
 
         /** @param failure why it has broken; null if it was closed on purpose */
         public void ended(@Nullable String failure, long now) {
-            lock.lock();
-            try {
+            synchronized (lock) {
                 history.connections--;
                 boolean mayBeDuplicate = key.kind == Kind.ROUTE && now - since < SETTLING.toNanos();
                 boolean isCounted = earlierLosses != history.count;
@@ -170,8 +162,6 @@ public final class LinkLosses {
                 if (history.connections == 0) {
                     noteDisconnected(key);
                 }
-            } finally {
-                lock.unlock();
             }
         }
     }

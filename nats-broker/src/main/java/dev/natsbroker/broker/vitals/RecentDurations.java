@@ -2,7 +2,6 @@ package dev.natsbroker.broker.vitals;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 
 /** Collects {@link Timings} without allocating. Thread-safe. */
 public final class RecentDurations {
@@ -26,7 +25,7 @@ public final class RecentDurations {
         }
     }
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Sum all = new Sum();
     private Sum current = new Sum();
     private Sum previous = new Sum();
@@ -34,15 +33,12 @@ public final class RecentDurations {
 
     /** Records an operation by two readings of a monotonic clock. */
     public void add(long began, long ended) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (all.count == 0 || ended - periodBegan >= PERIOD_NANOS) {
                 beginPeriod(ended);
             }
             current.add(ended - began);
             all.add(ended - began);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -58,15 +54,12 @@ public final class RecentDurations {
     }
 
     public Timings timings() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return new Timings(
                     all.count,
                     all.total,
                     Duration.ofNanos((current.total + previous.total) / Math.max(1, current.count + previous.count)),
                     Duration.ofNanos(Math.max(current.longest, previous.longest)));
-        } finally {
-            lock.unlock();
         }
     }
 }

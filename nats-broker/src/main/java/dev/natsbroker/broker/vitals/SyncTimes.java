@@ -3,7 +3,6 @@ package dev.natsbroker.broker.vitals;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
@@ -23,7 +22,7 @@ public final class SyncTimes {
 
     private final LongSupplier nanoTime;
     private final RecentDurations durations = new RecentDurations();
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** When the running syncs began, oldest first. */
     private long[] running = new long[8];
@@ -45,23 +44,19 @@ public final class SyncTimes {
 
     /** Returns the argument for {@link #end}. */
     long begin() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (runningCount == running.length) {
                 running = Arrays.copyOf(running, 2 * runningCount);
             }
             long now = nanoTime.getAsLong();
             running[runningCount++] = now;
             return now;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** @param hasSynced false for a failure or a direct write, which say nothing about syncs unless they were slow */
     void end(long began, boolean hasSynced) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             long now = nanoTime.getAsLong();
             removeRunning(began);
             if (now - began >= SLOW_NANOS) {
@@ -72,8 +67,6 @@ public final class SyncTimes {
                 durations.add(began, now);
             }
             judge(now);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -104,22 +97,16 @@ public final class SyncTimes {
 
     /** Whether syncs have been slow for some time. */
     public boolean isSlow() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             judge(nanoTime.getAsLong());
             return isSlow;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** For how long the oldest unfinished sync has run; zero if there is none. */
     public Duration running() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return runningCount == 0 ? Duration.ZERO : Duration.ofNanos(nanoTime.getAsLong() - running[0]);
-        } finally {
-            lock.unlock();
         }
     }
 

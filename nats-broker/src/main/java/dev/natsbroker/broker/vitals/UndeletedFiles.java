@@ -11,7 +11,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** What a store has {@linkplain Disk#discard discarded} and could not delete. Nothing of this is stored: a start discards it again. Thread-safe. */
@@ -48,7 +47,7 @@ public final class UndeletedFiles {
     private final Queue<Deletion> pending = new ConcurrentLinkedQueue<>();
 
     /** Keeps a repeated deletion from meeting a new file of the same name. */
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     private volatile @Nullable String error;
     private volatile boolean isRetrying;
@@ -101,14 +100,11 @@ public final class UndeletedFiles {
     }
 
     private void finish(Deletion deletion) throws IOException {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (pending.contains(deletion)) {
                 deletion.run();
                 pending.removeIf(deletion::equals);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -134,15 +130,12 @@ public final class UndeletedFiles {
 
     /** Renames a directory, and with it what is left in it. */
     void move(Disk disk, Path from, Path to) throws IOException {
-        lock.lock();
-        try {
+        synchronized (lock) {
             disk.move(from, to);
             List<Deletion> moved =
                     pending.stream().filter(each -> each.isBelow(from)).toList();
             moved.forEach(each -> pending.add(each.moved(from, to)));
             pending.removeAll(moved);
-        } finally {
-            lock.unlock();
         }
     }
 

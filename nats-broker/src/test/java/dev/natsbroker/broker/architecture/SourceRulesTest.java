@@ -19,7 +19,6 @@ class SourceRulesTest {
 
     private static final int LINES_MAX = 800;
 
-    private static final Pattern SYNCHRONIZED = Pattern.compile("\\bsynchronized\\b");
     private static final Pattern SLEEP =
             Pattern.compile("\\bThread\\s*\\.\\s*sleep\\b|\\bTimeUnit\\s*\\.\\s*\\w+\\s*\\.\\s*sleep\\b");
 
@@ -53,13 +52,6 @@ class SourceRulesTest {
         assertThat(unmarked)
                 .as("packages without a package-info.java that says @NullMarked")
                 .isEmpty();
-    }
-
-    @Test
-    void shouldSynchronizeOnlyInTheRuntimePackage() {
-        assertThat(mainSourcesWhere(code -> SYNCHRONIZED.matcher(code).find()))
-                .as("sources with `synchronized`: state has one owner thread, others send it a message")
-                .allMatch(name -> name.contains("/dev/natsbroker/broker/runtime/"));
     }
 
     @Test

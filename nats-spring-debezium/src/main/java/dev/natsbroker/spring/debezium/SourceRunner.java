@@ -13,8 +13,6 @@ import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +42,7 @@ final class SourceRunner implements Runnable {
     private final AtomicLong published;
     private final Runnable onChange;
     private final CountDownLatch stop = new CountDownLatch(1);
-    private final Lock roleLock = new ReentrantLock();
+    private final Object roleLock = new Object();
     private final Thread thread;
 
     private volatile Role role = Role.STANDBY;
@@ -72,14 +70,11 @@ final class SourceRunner implements Runnable {
 
     /** Lets a batch end, and does not wait for that. */
     void stop() {
-        roleLock.lock();
-        try {
+        synchronized (roleLock) {
             stop.countDown();
             if (role == Role.STANDBY) {
                 thread.interrupt();
             }
-        } finally {
-            roleLock.unlock();
         }
     }
 
@@ -111,14 +106,11 @@ final class SourceRunner implements Runnable {
 
     /** Returns false if it is to stop. */
     private boolean become(Role next) {
-        roleLock.lock();
-        try {
+        synchronized (roleLock) {
             role = next;
             // A stop may have interrupted the wait just as it ended, and the lock must still be released.
             Thread.interrupted();
             return stop.getCount() > 0;
-        } finally {
-            roleLock.unlock();
         }
     }
 

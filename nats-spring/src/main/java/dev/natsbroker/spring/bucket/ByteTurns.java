@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +41,7 @@ public final class ByteTurns {
         long used;
     }
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** The parties that have turns, those first that were served longest ago. */
     private final Map<Party, Line> lines = new LinkedHashMap<>();
@@ -107,11 +106,8 @@ public final class ByteTurns {
 
     /** The number of turns that have not begun. */
     public int waiting() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return lines.values().stream().mapToInt(line -> line.waiting.size()).sum();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -122,14 +118,11 @@ public final class ByteTurns {
 
     private void change(Runnable change) {
         List<Turn> admitted = new ArrayList<>();
-        lock.lock();
-        try {
+        synchronized (lock) {
             change.run();
             for (Turn next = admitNext(); next != null; next = admitNext()) {
                 admitted.add(next);
             }
-        } finally {
-            lock.unlock();
         }
         admitted.forEach(turn -> turn.begun.complete(true));
     }

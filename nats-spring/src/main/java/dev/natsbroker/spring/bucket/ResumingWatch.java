@@ -45,7 +45,7 @@ public abstract class ResumingWatch implements AutoCloseable {
 
     private final boolean updatesOnly;
     private final ReentrantLock delivery = new ReentrantLock();
-    private final ReentrantLock beginning = new ReentrantLock();
+    private final Object beginning = new Object();
     private final AtomicInteger generation = new AtomicInteger();
     private final AtomicReference<@Nullable NatsException> interruption = new AtomicReference<>();
     private final AtomicReference<@Nullable Runnable> subscription = new AtomicReference<>();
@@ -141,11 +141,8 @@ public abstract class ResumingWatch implements AutoCloseable {
     }
 
     private void begin() {
-        beginning.lock();
-        try {
+        synchronized (beginning) {
             subscribe();
-        } finally {
-            beginning.unlock();
         }
         if (closed) {
             unsubscribe();

@@ -3,7 +3,6 @@ package dev.natsbroker.spring.client;
 import dev.natsbroker.spring.NatsScheduler;
 import dev.natsbroker.spring.OneLineLogger;
 import java.time.Duration;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,7 +13,7 @@ public final class ThrottledWarning {
 
     private static final Logger log = OneLineLogger.of(ThrottledWarning.class);
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     // guarded by lock
     private boolean isThrottled;
@@ -22,8 +21,7 @@ public final class ThrottledWarning {
     private @Nullable Supplier<String> last;
 
     public void warn(Supplier<String> text, NatsScheduler scheduler) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (isThrottled) {
                 withheld++;
                 last = text;
@@ -31,8 +29,6 @@ public final class ThrottledWarning {
                 log.warn(text.get());
                 throttle(scheduler);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -42,21 +38,17 @@ public final class ThrottledWarning {
     }
 
     private void endInterval(NatsScheduler scheduler) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             isThrottled = false;
             if (flush()) {
                 throttle(scheduler);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Logs what has been withheld; returns whether there was any. */
     public boolean flush() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             Supplier<String> text = last;
             if (text != null) {
                 log.warn("{} ({} like it since the last warning)", text.get(), withheld);
@@ -64,8 +56,6 @@ public final class ThrottledWarning {
             last = null;
             withheld = 0;
             return text != null;
-        } finally {
-            lock.unlock();
         }
     }
 }

@@ -14,8 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
@@ -36,7 +34,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
     /** Name of the bean. */
     public static final String BEAN_NAME = "natsListenerEndpointRegistry";
 
-    private final Lock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** Listeners read it when they start, without the lock. */
     private final Map<String, JetStreamListenerContainer> ofStreams = new ConcurrentHashMap<>();
@@ -60,12 +58,9 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
 
     /** Calls {@code observer} for each current and future listener. */
     public void onRegistration(Consumer<NatsListenerContainer> observer) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             observers.add(observer);
             containers.values().forEach(observer);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -87,8 +82,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
      * @throws IllegalArgumentException if the id is already in use or the endpoint is invalid
      */
     public NatsListenerContainer register(NatsListenerEndpoint endpoint, NatsListenerContainerFactory factory) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             requireFree(endpoint.getId());
             NatsListenerContainer container = factory.createContainer(endpoint);
             if (container instanceof JetStreamListenerContainer listener) {
@@ -107,8 +101,6 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
                 throw e;
             }
             return container;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -140,8 +132,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
 
     /** Stops and removes a listener; returns whether a listener with this id existed. */
     public boolean unregister(String id) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             NatsListenerContainer container = containers.remove(id);
             stoppedWhileRunning.remove(id);
             operations.remove(id);
@@ -151,8 +142,6 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
                 container.stop();
             }
             return container != null;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -236,8 +225,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
 
     @Override
     public void start() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (running) {
                 return;
             }
@@ -249,8 +237,6 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
             }
             stoppedWhileRunning.clear();
             ServerSync.await(containers.values());
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -282,8 +268,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
     // stop runs the callback.
     private void stopAll(boolean exceptResponders, Runnable callback) {
         Map<String, NatsListenerContainer> toStop = new LinkedHashMap<>();
-        lock.lock();
-        try {
+        synchronized (lock) {
             running = false;
             containers.forEach((id, container) -> {
                 if (container.isRunning() && !(exceptResponders && canRespond(container))) {
@@ -291,8 +276,6 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
                 }
             });
             stoppedWhileRunning.addAll(toStop.keySet());
-        } finally {
-            lock.unlock();
         }
         AtomicInteger left = new AtomicInteger(toStop.size() + 1);
         Runnable stopped = () -> {

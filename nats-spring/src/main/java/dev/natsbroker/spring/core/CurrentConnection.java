@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ final class CurrentConnection {
     private final ConnectionEvents events;
     private final DeniedSubjects denied;
     private final Consumer<Connection> onConnection;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     // guarded by lock
     private @Nullable Connector connector;
@@ -70,27 +69,21 @@ final class CurrentConnection {
      * @throws NatsConnectionException if it was stopped
      */
     CompletableFuture<Connection> connecting() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (stopped) {
                 throw closed();
             }
             return beginToConnect().copy();
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Like {@link #connecting}, but if stopped, completes after the next start. */
     CompletableFuture<Connection> whenConnected() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (!stopped) {
                 beginToConnect();
             }
             return awaited.copy();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -104,33 +97,24 @@ final class CurrentConnection {
 
     /** Whether no connection exists or is pending. */
     boolean isUnused() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return connected == null && connection == null;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Returns the connector for the first connection; null if connecting has already started. */
     @Nullable
     Connector prepareFirst() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return connected == null ? prepare() : null;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** The connector of the pending or established connection; null if connecting has not started. */
     @Nullable
     Connector connector() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return connector;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -146,8 +130,7 @@ final class CurrentConnection {
 
     /** Handles a closed connection: creates a new one if the client library abandoned it. */
     void renew(Connection closed) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (closed != connection || stopped) {
                 return;
             }
@@ -157,8 +140,6 @@ final class CurrentConnection {
             }
             log.error("NATS connection '{}' was closed by the client library; creating a new one", name);
             prepare().startInBackground();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -188,8 +169,7 @@ final class CurrentConnection {
     }
 
     private Connection adopt(Connector by, Connection newConnection) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (connector != by) {
                 // stopped just as the connection was established
                 Connector.closeQuietly(newConnection);
@@ -197,8 +177,6 @@ final class CurrentConnection {
             }
             onConnection.accept(newConnection);
             connection = newConnection;
-        } finally {
-            lock.unlock();
         }
         newConnection.addConnectionListener(events);
         return newConnection;
@@ -206,14 +184,11 @@ final class CurrentConnection {
 
     private void tellAwaiting(Connector by, @Nullable Connection made, @Nullable Throwable failure) {
         CompletableFuture<Connection> awaiting;
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (connector != by) {
                 return;
             }
             awaiting = awaited;
-        } finally {
-            lock.unlock();
         }
         if (failure == null) {
             awaiting.complete(made);
@@ -224,26 +199,20 @@ final class CurrentConnection {
 
     /** Allows connections to be created. */
     void open() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             stopped = false;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Prevents new connections; an existing one is retained until {@link #forget}. */
     void stop() {
         Connector given;
-        lock.lock();
-        try {
+        synchronized (lock) {
             stopped = true;
             given = connector;
             connector = null;
             connected = null;
             renewAwaited();
-        } finally {
-            lock.unlock();
         }
         if (given != null) {
             given.cancel();
@@ -258,11 +227,8 @@ final class CurrentConnection {
     /** Called when the factory will never be started again. */
     void giveUp() {
         CompletableFuture<Connection> awaiting;
-        lock.lock();
-        try {
+        synchronized (lock) {
             awaiting = awaited;
-        } finally {
-            lock.unlock();
         }
         awaiting.completeExceptionally(closed());
     }

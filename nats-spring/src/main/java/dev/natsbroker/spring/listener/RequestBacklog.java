@@ -8,7 +8,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -28,7 +27,7 @@ final class RequestBacklog {
     private final HandlerSlots slots;
     private final NatsClock clock;
     private final AtomicLong dropped;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private long bytes;
     private boolean hasWarned;
@@ -72,8 +71,7 @@ final class RequestBacklog {
     /** Adds a request that has just arrived. */
     void add(Message request, HandlerSlots.Task task) {
         Waiting added = new Waiting(request, task, clock.nanoTime());
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (isClosed) {
                 return;
             }
@@ -88,8 +86,6 @@ final class RequestBacklog {
                 clock.execute("nats-" + id + "-backlog", () -> passAll(done));
                 passed = done;
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -135,8 +131,7 @@ final class RequestBacklog {
     }
 
     private boolean goesOn(CompletableFuture<Boolean> done) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             Thread.interrupted(); // an interrupt was meant for the last handler, or comes with an empty backlog
             passer = waiting.isEmpty() ? null : Thread.currentThread();
             if (waiting.isEmpty()) {
@@ -144,14 +139,11 @@ final class RequestBacklog {
                 done.complete(true);
             }
             return !waiting.isEmpty();
-        } finally {
-            lock.unlock();
         }
     }
 
     private HandlerSlots.@Nullable Task takeNewest() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             while (!waiting.isEmpty()) {
                 Waiting newest = waiting.removeLast();
                 bytes -= newest.request.consumeByteCount();
@@ -161,17 +153,12 @@ final class RequestBacklog {
                 countDropped();
             }
             return null;
-        } finally {
-            lock.unlock();
         }
     }
 
     int size() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return waiting.size();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -187,15 +174,12 @@ final class RequestBacklog {
 
     /** Forgets the waiting requests, takes no more, and interrupts a handler that runs on the backlog's thread. */
     void close() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             isClosed = true;
             waiting.clear();
             if (passer != null) {
                 passer.interrupt();
             }
-        } finally {
-            lock.unlock();
         }
     }
 }

@@ -5,7 +5,6 @@ import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.kv.RevisionMismatchException;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 
 /**
@@ -19,7 +18,7 @@ final class Lease {
     private final String name;
     private final String holder;
     private final long fencingToken;
-    private final ReentrantLock changing = new ReentrantLock();
+    private final Object changing = new Object();
     private long revision;
     private volatile long endNanos;
     private volatile boolean lost;
@@ -45,8 +44,7 @@ final class Lease {
 
     /** Renews the lease; returns false if it is lost. Retries an unavailable server until the lease expires. */
     boolean renew() {
-        changing.lock();
-        try {
+        synchronized (changing) {
             if (released) {
                 return true;
             }
@@ -55,8 +53,6 @@ final class Lease {
             }
             lost = !isValid();
             return !lost;
-        } finally {
-            changing.unlock();
         }
     }
 
@@ -110,16 +106,13 @@ final class Lease {
 
     /** Releases the lock; returns false if it had already been lost. */
     boolean release() {
-        changing.lock();
-        try {
+        synchronized (changing) {
             boolean valid = isValid();
             released = true;
             if (valid) {
                 valid = delete();
             }
             return valid;
-        } finally {
-            changing.unlock();
         }
     }
 

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
 import org.springframework.core.NestedExceptionUtils;
@@ -49,7 +48,7 @@ public final class ObjectUpload {
     private final String nuid = NUID.nextGlobal();
     private final JetStream jetStream;
     private final Digester digester;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(true);
     private long chunks;
     private long bytes;
@@ -180,11 +179,8 @@ public final class ObjectUpload {
     }
 
     private <T> T locked(BucketTarget.Call<T> call) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return target.call(action, call);
-        } finally {
-            lock.unlock();
         }
     }
 }

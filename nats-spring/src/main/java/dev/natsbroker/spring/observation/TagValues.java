@@ -3,7 +3,6 @@ package dev.natsbroker.spring.observation;
 import dev.natsbroker.spring.OneLineLogger;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 
 /**
@@ -18,7 +17,7 @@ final class TagValues {
     private static final int USUAL_MAX = 1000;
 
     private final Set<String> known = ConcurrentHashMap.newKeySet();
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final String what;
     private final int max;
     private volatile boolean hasOverflowed;
@@ -40,8 +39,7 @@ final class TagValues {
     }
 
     private boolean add(String name) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (known.size() < max || known.contains(name)) {
                 known.add(name);
                 return true;
@@ -51,8 +49,6 @@ final class TagValues {
                 log.info("Observations have seen {} {}; '{}' and further ones are tagged '{}'", max, what, name, OTHER);
             }
             return false;
-        } finally {
-            lock.unlock();
         }
     }
 }

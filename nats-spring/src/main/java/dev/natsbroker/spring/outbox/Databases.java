@@ -17,8 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +53,7 @@ final class Databases {
     private final Database main;
     private final Map<String, Database> tenants = new ConcurrentHashMap<>();
     private final Map<String, RuntimeException> failures = new ConcurrentHashMap<>();
-    private final Lock refreshing = new ReentrantLock();
+    private final Object refreshing = new Object();
     private final AtomicReference<CompletableFuture<Boolean>> search =
             new AtomicReference<>(CompletableFuture.completedFuture(true));
 
@@ -101,15 +99,12 @@ final class Databases {
         if (named == null) {
             return;
         }
-        refreshing.lock();
-        try {
+        synchronized (refreshing) {
             Map<String, DataSource> wanted = new TreeMap<>();
             named.dataSources().forEach((key, source) -> wanted.put(String.valueOf(key), source));
             tenants.keySet().retainAll(wanted.keySet());
             failures.keySet().retainAll(wanted.keySet());
             wanted.forEach(this::open);
-        } finally {
-            refreshing.unlock();
         }
     }
 

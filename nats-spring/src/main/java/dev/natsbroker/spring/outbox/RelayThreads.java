@@ -7,8 +7,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +29,7 @@ final class RelayThreads {
     private final Function<OutboxRows, RelayLoop> loops;
     private final Duration interval;
     private final Map<OutboxRows, Running> running = new ConcurrentHashMap<>();
-    private final Lock changing = new ReentrantLock();
+    private final Object changing = new Object();
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     RelayThreads(JdbcOutbox outbox, Function<OutboxRows, RelayLoop> loops, Duration interval) {
@@ -69,15 +67,12 @@ final class RelayThreads {
     }
 
     private void matchDatabases() {
-        changing.lock();
-        try {
+        synchronized (changing) {
             if (stopped.getCount() > 0) {
                 Map<String, OutboxRows> databases = outbox.databases();
                 stopAllBut(Set.copyOf(databases.values()));
                 databases.forEach((name, rows) -> running.computeIfAbsent(rows, absent -> started(name, rows)));
             }
-        } finally {
-            changing.unlock();
         }
     }
 
@@ -105,11 +100,8 @@ final class RelayThreads {
     }
 
     void stop() {
-        changing.lock();
-        try {
+        synchronized (changing) {
             stopped.countDown();
-        } finally {
-            changing.unlock();
         }
         try {
             awaitLateRows();

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -25,7 +24,7 @@ final class RangeAcks {
     /** A quarter of the default max ack pending, so that the server need not wait for them. */
     private static final int COUNT_MAX = 250;
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final List<PackedMessage> gathered = new ArrayList<>();
     private volatile boolean isTimerSet;
 
@@ -62,16 +61,13 @@ final class RangeAcks {
     }
 
     private void add(PackedMessage message) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (gathered.size() >= COUNT_MAX
                     || (!gathered.isEmpty() && gathered.get(0).origin() != message.origin())) {
                 send();
             }
             message.setAcknowledged(true);
             gathered.add(message);
-        } finally {
-            lock.unlock();
         }
         if (!isTimerSet) {
             isTimerSet = true;
@@ -85,16 +81,17 @@ final class RangeAcks {
     }
 
     private void send() {
-        lock.lock();
-        try {
-            if (!gathered.isEmpty()) {
-                gathered.get(0).origin().acknowledge(gathered, null);
+        synchronized (lock) {
+            try {
+                if (!gathered.isEmpty()) {
+                    gathered.get(0).origin().acknowledge(gathered, null);
+                }
+            } catch (InterruptedException | TimeoutException | IllegalStateException e) {
+                log.warn(
+                        "Cannot acknowledge {} messages, which will be redelivered: {}", gathered.size(), e.toString());
+            } finally {
+                gathered.clear();
             }
-        } catch (InterruptedException | TimeoutException | IllegalStateException e) {
-            log.warn("Cannot acknowledge {} messages, which will be redelivered: {}", gathered.size(), e.toString());
-        } finally {
-            gathered.clear();
-            lock.unlock();
         }
     }
 }

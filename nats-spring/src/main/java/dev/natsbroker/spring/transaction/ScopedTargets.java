@@ -1,7 +1,5 @@
 package dev.natsbroker.spring.transaction;
 
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.TargetSource;
@@ -12,7 +10,7 @@ import org.springframework.aop.scope.ScopedObject;
 final class ScopedTargets implements TargetSource {
     private final TargetSource scope;
     private final Consumer<Object> advise;
-    private final Lock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private volatile @Nullable Object latest;
 
     private ScopedTargets(TargetSource scope, Consumer<Object> advise) {
@@ -42,12 +40,9 @@ final class ScopedTargets implements TargetSource {
     public @Nullable Object getTarget() throws Exception {
         Object target = scope.getTarget();
         if (target != null && target != latest) {
-            lock.lock();
-            try {
+            synchronized (lock) {
                 advise.accept(target);
                 latest = target;
-            } finally {
-                lock.unlock();
             }
         }
         return target;

@@ -5,7 +5,6 @@ import dev.natsbroker.broker.replication.ReplicatedLog;
 import dev.natsbroker.broker.replication.log.LogStore;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -15,7 +14,7 @@ final class Events {
 
     private final ReplicatedLog.Listener listener;
     private final Consumer<RuntimeException> failures;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Queue<LogPosition> unconfirmed = new ConcurrentLinkedQueue<>();
     private volatile long ledTerm = NO_TERM;
     private volatile long committed = LogPosition.START.index();
@@ -91,13 +90,12 @@ final class Events {
     }
 
     private void tell(Runnable event) {
-        lock.lock();
-        try {
-            event.run();
-        } catch (RuntimeException e) { // it would silently terminate a Ratis thread
-            failures.accept(e);
-        } finally {
-            lock.unlock();
+        synchronized (lock) {
+            try {
+                event.run();
+            } catch (RuntimeException e) { // it would silently terminate a Ratis thread
+                failures.accept(e);
+            }
         }
     }
 }

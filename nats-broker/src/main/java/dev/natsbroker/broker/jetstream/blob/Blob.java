@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** A blob file under the name that its log has given it. {@link BlobFiles} guards its state, except for that of {@link #force}. */
@@ -31,7 +30,7 @@ public final class Blob {
     private volatile int written;
 
     /** Guards the fields below, and is held during a sync. */
-    private final ReentrantLock syncLock = new ReentrantLock();
+    private final Object syncLock = new Object();
 
     private int forced;
     private @Nullable IOException failure;
@@ -83,11 +82,8 @@ public final class Blob {
      * only once. Thread-safe.
      */
     public void force() throws IOException {
-        syncLock.lock();
-        try {
+        synchronized (syncLock) {
             forceWritten();
-        } finally {
-            syncLock.unlock();
         }
     }
 
@@ -109,14 +105,14 @@ public final class Blob {
 
     /** Syncs and closes a file that takes no more records. */
     void close() throws IOException {
-        syncLock.lock();
-        try (DiskFile open = file) {
-            if (open != null) {
-                forceWritten();
+        synchronized (syncLock) {
+            try (DiskFile open = file) {
+                if (open != null) {
+                    forceWritten();
+                }
+            } finally {
+                file = null;
             }
-        } finally {
-            file = null;
-            syncLock.unlock();
         }
     }
 }

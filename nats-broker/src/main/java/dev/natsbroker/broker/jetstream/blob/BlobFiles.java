@@ -14,7 +14,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,7 +35,7 @@ public final class BlobFiles {
     private final Path directory;
     private final BlobOptions options;
     private final Executor helpers;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final BlobUses uses;
     private final BlobPlacement placement;
     private final Supplier<List<SideBySide.Work>> takeSyncs;
@@ -210,29 +209,20 @@ public final class BlobFiles {
     }
 
     private <T> T get(Supplier<T> query) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return query.get();
-        } finally {
-            lock.unlock();
         }
     }
 
     private void change(Runnable change) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             change.run();
-        } finally {
-            lock.unlock();
         }
     }
 
     private void write(SideBySide.Work work) throws IOException {
-        lock.lock();
-        try {
+        synchronized (lock) {
             work.run();
-        } finally {
-            lock.unlock();
         }
     }
 }

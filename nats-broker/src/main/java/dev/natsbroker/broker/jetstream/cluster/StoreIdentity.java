@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ final class StoreIdentity {
 
     private final RecordFile<Contents> file;
     /** Groups are opened concurrently, and each is added to the one file. */
-    private final ReentrantLock writing = new ReentrantLock();
+    private final Object writing = new Object();
 
     private volatile Contents contents;
 
@@ -112,15 +111,12 @@ final class StoreIdentity {
     }
 
     private void change(UnaryOperator<Contents> change) throws IOException {
-        writing.lock();
-        try {
+        synchronized (writing) {
             Contents changed = change.apply(contents);
             if (!changed.equals(contents)) {
                 file.write(changed);
                 contents = changed;
             }
-        } finally {
-            writing.unlock();
         }
     }
 }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,7 @@ public final class SpaceReserve {
     private final Disk disk;
     private final Path path;
     private final long bytes;
-    private final ReentrantLock turn = new ReentrantLock();
+    private final Object turn = new Object();
     private volatile boolean missing;
     private volatile @Nullable IOException writeError;
 
@@ -72,26 +71,20 @@ public final class SpaceReserve {
      * @throws IOException if the disk fails
      */
     public void giveUp() throws IOException {
-        turn.lock();
-        try {
+        synchronized (turn) {
             missing = true;
             isDeletionDue = false;
             disk.delete(path);
-        } finally {
-            turn.unlock();
         }
     }
 
     /** Runs a part of a checkpoint on a full disk while no other lane does, and after a deletion that any lane has announced. */
     void useInTurn(SideBySide.Work work) throws IOException {
-        turn.lock();
-        try {
+        synchronized (turn) {
             if (isDeletionDue) {
                 giveUp();
             }
             work.run();
-        } finally {
-            turn.unlock();
         }
     }
 
@@ -101,18 +94,17 @@ public final class SpaceReserve {
      * @return whether it exists now
      */
     public boolean restore() {
-        turn.lock();
-        try {
-            if (missing || !disk.exists(path)) {
-                write();
-                missing = false;
+        synchronized (turn) {
+            try {
+                if (missing || !disk.exists(path)) {
+                    write();
+                    missing = false;
+                }
+            } catch (IOException e) {
+                refused(e);
+                missing = true;
+                deleteRest();
             }
-        } catch (IOException e) {
-            refused(e);
-            missing = true;
-            deleteRest();
-        } finally {
-            turn.unlock();
         }
         return !missing;
     }

@@ -9,7 +9,6 @@ import dev.natsbroker.broker.runtime.Moment;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** The number of findings by kind and severity, as {@code nats.broker.findings}. One check serves all meters of a scrape. Thread-safe. */
@@ -19,7 +18,7 @@ final class FindingMeters {
     private final BrokerView view;
     private final Findings findings;
     private final MeterGroup meters;
-    private final ReentrantLock checking = new ReentrantLock();
+    private final Object checking = new Object();
     private List<Finding> found = List.of();
     private @Nullable Moment checkedAt;
 
@@ -52,15 +51,12 @@ final class FindingMeters {
     }
 
     private List<Finding> current() {
-        checking.lock();
-        try {
+        synchronized (checking) {
             if (checkedAt == null || checkedAt.until(now()).compareTo(FRESH) >= 0) {
                 found = findings.ofSystem();
                 checkedAt = now(); // afterwards, so that a slow check is not repeated for each meter
             }
             return found;
-        } finally {
-            checking.unlock();
         }
     }
 

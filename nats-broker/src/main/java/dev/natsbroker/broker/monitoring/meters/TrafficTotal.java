@@ -4,7 +4,6 @@ import dev.natsbroker.broker.cluster.PeerFigures;
 import dev.natsbroker.broker.cluster.PeerTraffic;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -14,7 +13,7 @@ import java.util.stream.Stream;
  */
 final class TrafficTotal {
     private final Supplier<Stream<PeerFigures>> connections;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     /** By the number of the connection. */
     private Map<Long, PeerTraffic> open = Map.of();
 
@@ -26,8 +25,7 @@ final class TrafficTotal {
 
     /** The total, including the current counts of the open connections; one thread reads them at a time, so that none counts twice. */
     PeerTraffic read() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             Map<Long, PeerTraffic> now = new HashMap<>();
             connections.get().forEach(connection -> now.put(connection.id(), connection.traffic()));
             for (Map.Entry<Long, PeerTraffic> before : open.entrySet()) {
@@ -37,8 +35,6 @@ final class TrafficTotal {
             }
             open = now;
             return now.values().stream().reduce(closed, PeerTraffic::plus);
-        } finally {
-            lock.unlock();
         }
     }
 }

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ final class CauseCounts {
     }
 
     private final BrokerClock clock;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** In the order of their last refusals. */
     private final Map<Key, Tally> tallies = new LinkedHashMap<>(16, 0.75f, true);
@@ -53,8 +52,7 @@ final class CauseCounts {
     /** Counts a refusal, and returns whether its line may be written. Lines for debugging are not throttled. */
     boolean add(Level level, Refusal refusal) {
         Refusal kept = shortened(refusal);
-        lock.lock();
-        try {
+        synchronized (lock) {
             Moment now = Moment.now(clock);
             forgetOld(now);
             total += kept.count();
@@ -64,8 +62,6 @@ final class CauseCounts {
             }
             unlogged = new Unlogged(level, kept, unlogged == null ? 1 : unlogged.count() + 1);
             return false;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -142,11 +138,8 @@ final class CauseCounts {
     }
 
     private <T> T locked(Supplier<T> action) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return action.get();
-        } finally {
-            lock.unlock();
         }
     }
 }

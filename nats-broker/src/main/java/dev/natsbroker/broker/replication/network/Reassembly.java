@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Reassembles messages from their fragments, in bounded memory. Thread-safe. */
@@ -31,7 +30,7 @@ final class Reassembly {
     }
 
     private final int bytesMax;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Map<Channel, Begun> begun = new LinkedHashMap<>();
     private long heldBytes;
 
@@ -48,11 +47,8 @@ final class Reassembly {
         if (head.total() > bytesMax) {
             throw new IllegalArgumentException("it has " + head.total() + " bytes, allowed are " + bytesMax);
         }
-        lock.lock();
-        try {
+        synchronized (lock) {
             return addPiece(new Channel(head.from(), head.channel()), head, piece);
-        } finally {
-            lock.unlock();
         }
     }
 

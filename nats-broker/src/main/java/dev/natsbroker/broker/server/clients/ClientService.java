@@ -15,7 +15,6 @@ import dev.natsbroker.broker.server.service.Service;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /** Keeps the settings and the INFO of all clients current: after a reload, when the cluster changes, and in lame duck mode. Thread-safe. */
@@ -26,7 +25,7 @@ public final class ClientService implements Service {
     private final List<Part.Running> parts = new CopyOnWriteArrayList<>();
 
     /** Held only briefly for a computation, so that event loops may take it. */
-    private final ReentrantLock publishing = new ReentrantLock();
+    private final Object publishing = new Object();
 
     /** @param admission the current rules, which determine what INFO requires of clients */
     public ClientService(BrokerView view, Supplier<ConnectionAdmission> admission) {
@@ -91,16 +90,13 @@ public final class ClientService implements Service {
     }
 
     private void publish() {
-        publishing.lock();
-        try {
+        synchronized (publishing) {
             BrokerOptions options = view.options();
             ClientSettings standard = Settings.of(
                     options, info(options, options.listen().host(), view.clientAddress(), ConnectionType.STANDARD));
             InetSocketAddress webSocket = view.webSocketAddress();
             parts.forEach(Part.Running::configureClients);
             view.clients().reconfigure(standard, webSocket == null ? standard : webSocketSettings(options, webSocket));
-        } finally {
-            publishing.unlock();
         }
     }
 

@@ -6,13 +6,11 @@ import io.debezium.relational.RelationalDatabaseConnectorConfig;
 import io.debezium.relational.TableId;
 import io.debezium.relational.TableSchema;
 import java.util.Objects;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the schemas of a connector's tables, each replaced by one with a {@link RowDecoder}. Thread-safe. Debezium creates it by its name. */
 public final class SchemaStorage extends ConcurrentMapTableMappingStorage<TableSchema> {
-    private final Lock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private @Nullable RowSchemas schemas;
 
     /** Creates an empty one. */
@@ -26,11 +24,8 @@ public final class SchemaStorage extends ConcurrentMapTableMappingStorage<TableS
 
     @Override
     public @Nullable TableSchema put(TableId id, TableSchema replaced) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return super.put(id, Objects.requireNonNull(schemas).schemaOf(id));
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -14,7 +14,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -32,7 +31,7 @@ final class DialingPool implements ServerPool, AnnouncementReader {
     private final Set<String> unconfirmed = ConcurrentHashMap.newKeySet();
 
     /** Keeps a greeting from replacing a later announcement. */
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     private volatile @Nullable Options options;
     private volatile @Nullable Attempt attempt;
@@ -98,19 +97,15 @@ final class DialingPool implements ServerPool, AnnouncementReader {
         List<NatsUri> urls =
                 parsed(Stream.concat(discovered.stream(), skipped.stream().filter(ServerUrls::needsEscape))
                         .toList());
-        lock.lock();
-        try {
+        synchronized (lock) {
             urls.forEach(url -> unconfirmed.remove(nameOf(url)));
             return accept(urls, origin);
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Servers before nats-server 2.12 announce the others only in the greeting, which jnats ignores if TLS follows it. */
     private void acceptGreeting(Attempt succeeded) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             List<NatsUri> urls = parsed(succeeded.announced.get());
             List<String> known = parsed(servers.getServerList()).stream()
                     .map(DialingPool::nameOf)
@@ -122,8 +117,6 @@ final class DialingPool implements ServerPool, AnnouncementReader {
             if (!urls.isEmpty()) {
                 accept(urls, succeeded.server);
             }
-        } finally {
-            lock.unlock();
         }
     }
 

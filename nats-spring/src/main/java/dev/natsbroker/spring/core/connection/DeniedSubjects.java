@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,7 +31,7 @@ public final class DeniedSubjects {
     private record Occurrence(Connection connection, long reconnects, long nanos) {}
 
     private final Supplier<NatsClock> clock;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Map<String, Occurrence> publishes = new LinkedHashMap<>();
     private final Map<String, Occurrence> subscriptions = new LinkedHashMap<>();
 
@@ -41,12 +40,9 @@ public final class DeniedSubjects {
     }
 
     public void onError(Connection connection, String error) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             note(publishes, Denials.publishSubjectIn(error), connection);
             note(subscriptions, Denials.subscriptionSubjectIn(error), connection);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -68,12 +64,9 @@ public final class DeniedSubjects {
 
     /** The latest denials since the connection was last established. */
     public List<Denial> all() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return Stream.concat(current(subscriptions, true), current(publishes, false))
                     .toList();
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -27,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +52,7 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
     /** The listener's executor need not have a thread for each partition, and one that cannot be reached must not keep the others waiting. */
     private final FreshThreads setUp;
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private volatile List<ConsumerFeed> all;
     private volatile boolean paused;
     private volatile boolean stopped;
@@ -169,14 +168,11 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
         if (known != null) {
             return known;
         }
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (feed.hasEnded()) {
                 return null;
             }
             return partition == null ? findWhole() : findAgain(partition);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -286,13 +282,10 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
 
     @Override
     public void follow(Partitioning successor) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (!stopped && successor.succeeds(partitioning())) {
                 replaceBy(successor);
             }
-        } finally {
-            lock.unlock();
         }
     }
 

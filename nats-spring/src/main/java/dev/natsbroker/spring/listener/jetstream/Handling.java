@@ -55,7 +55,7 @@ final class Handling implements Worker.WorkerListener {
     private final boolean takesSlices;
 
     /** Keeps {@link #hold} from coming between the look at the state and the queueing of a pack. */
-    private final Lock admission = new ReentrantLock();
+    private final Object admission = new Object();
 
     private volatile Settlement.Stop stopState = Settlement.Stop.NOT_BEGUN;
 
@@ -88,13 +88,10 @@ final class Handling implements Worker.WorkerListener {
 
     /** Starts holding the messages of a consumer, including queued ones, unless they {@linkplain ConsumerState#mustStay must be handled here}. */
     void hold(ConsumerState consumer) {
-        admission.lock();
-        try {
+        synchronized (admission) {
             consumer.moveTo(Admission.HOLDING);
             queue.removeIf(delivery -> delivery.consumer() == consumer && !consumer.mustStay(delivery))
                     .forEach(consumer::park);
-        } finally {
-            admission.unlock();
         }
     }
 
@@ -141,8 +138,7 @@ final class Handling implements Worker.WorkerListener {
 
     private void admit(ConsumerState consumer, List<ListenerDelivery> deliveries) {
         counters.received.add(deliveries.size());
-        admission.lock();
-        try {
+        synchronized (admission) {
             Admission now = consumer.admission();
             if (now == Admission.CLOSED && acknowledged) {
                 deliveries.forEach(ListenerDelivery::giveBack);
@@ -154,8 +150,6 @@ final class Handling implements Worker.WorkerListener {
             } else {
                 queue.addAll(deliveries);
             }
-        } finally {
-            admission.unlock();
         }
     }
 

@@ -25,7 +25,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +50,7 @@ final class JetStreamConsumption {
     private final Handling handling;
     private final Feeds feeds;
     private final ConnectionListener connectionListener = this::onConnectionEvent;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile Duration ackWait = Duration.ofSeconds(30);
 
@@ -143,8 +142,7 @@ final class JetStreamConsumption {
 
     /** Often enough that a progress signal is never later than half of the ack wait. */
     private void scheduleTicks() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             ackWait = feeds.all().stream()
                     .filter(ConsumerFeed::isOpen)
                     .map(ConsumerFeed::ackWait)
@@ -157,8 +155,6 @@ final class JetStreamConsumption {
                 tickMillis = period;
                 ticks = scheduler.scheduleWithFixedDelay(this::tick, period, period, TimeUnit.MILLISECONDS);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -206,11 +202,8 @@ final class JetStreamConsumption {
         stopped.countDown();
         feeds.stop();
         handling.stop(limit);
-        lock.lock();
-        try {
+        synchronized (lock) {
             cancelTicks();
-        } finally {
-            lock.unlock();
         }
         connection.removeConnectionListener(connectionListener);
         feeds.all().forEach(ConsumerFeed::stopWatching);

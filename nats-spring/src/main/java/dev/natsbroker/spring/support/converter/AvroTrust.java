@@ -4,7 +4,6 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.specific.SpecificData;
@@ -16,7 +15,7 @@ import org.apache.avro.util.ClassSecurityValidator.ClassSecurityPredicate;
  * class keeps only names, and so holds no class loader. Thread-safe.
  */
 final class AvroTrust implements ClassSecurityPredicate {
-    private static final ReentrantLock LOCK = new ReentrantLock();
+    private static final Object LOCK = new Object();
     private static final Set<String> DECLARED = ConcurrentHashMap.newKeySet();
 
     private final ClassSecurityPredicate others;
@@ -30,14 +29,11 @@ final class AvroTrust implements ClassSecurityPredicate {
         Set<String> names = new HashSet<>();
         collect(compiled, names);
         names.forEach(name -> DECLARED.add(withDots(name)));
-        LOCK.lock();
-        try {
+        synchronized (LOCK) {
             ClassSecurityPredicate global = ClassSecurityValidator.getGlobal();
             if (!(global instanceof AvroTrust)) {
                 ClassSecurityValidator.setGlobal(new AvroTrust(global));
             }
-        } finally {
-            LOCK.unlock();
         }
     }
 

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +35,7 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
     private final InputGuard guard;
     private final BindingProblems problems;
     /** Guards pausing the listeners, which the application and the input guard request independently. */
-    private final ReentrantLock pausing = new ReentrantLock();
+    private final Object pausing = new Object();
 
     private boolean isPausedByApplication;
     private boolean isPausedByGuard;
@@ -156,11 +155,8 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
     }
 
     private void whilePausing(Runnable change) {
-        pausing.lock();
-        try {
+        synchronized (pausing) {
             change.run();
-        } finally {
-            pausing.unlock();
         }
     }
 

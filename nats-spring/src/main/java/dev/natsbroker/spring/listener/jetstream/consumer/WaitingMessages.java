@@ -17,8 +17,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -54,7 +52,7 @@ public final class WaitingMessages {
     private final BooleanSupplier hasDeadLetters;
     private final Map<Long, Held> held = new ConcurrentSkipListMap<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
-    private final Lock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** Up to this stream sequence, a message that nobody has asked for needs no further look at the consumer. */
     private volatile long checkedUpTo;
@@ -209,23 +207,23 @@ public final class WaitingMessages {
 
     /** False if some have to be held. */
     private boolean returnHeld() {
-        lock.lock();
-        List<Held> messages = List.copyOf(held.values());
-        try {
-            ConsumerInfo info = messages.isEmpty() ? null : provisioner.find();
-            if (info == null) {
-                messages.forEach(this::release);
-                return true;
+        synchronized (lock) {
+            List<Held> messages = List.copyOf(held.values());
+            try {
+                ConsumerInfo info = messages.isEmpty() ? null : provisioner.find();
+                if (info == null) {
+                    messages.forEach(this::release);
+                    return true;
+                }
+                return ReadOrder.isFromLeader(info.getClusterInfo()) && settle(messages, info);
+            } catch (RuntimeException e) {
+                log.debug("Messages of the {} cannot be returned now", listener.describe(), e);
+                return false;
+            } finally {
+                if (!isOpen) {
+                    messages.forEach(this::release); // what was not returned comes again after its ack wait
+                }
             }
-            return ReadOrder.isFromLeader(info.getClusterInfo()) && settle(messages, info);
-        } catch (RuntimeException e) {
-            log.debug("Messages of the {} cannot be returned now", listener.describe(), e);
-            return false;
-        } finally {
-            if (!isOpen) {
-                messages.forEach(this::release); // what was not returned comes again after its ack wait
-            }
-            lock.unlock();
         }
     }
 

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class AckFloor implements SharedAcks {
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** By stream sequence. */
     private final NavigableMap<Long, Entry> entries = new TreeMap<>();
@@ -41,20 +40,16 @@ public final class AckFloor implements SharedAcks {
 
     /** Called whenever the listener begins to receive, with the longest time for which the consumer waits for an ack. */
     public void begin(Duration ackWait, long nowNanos) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             overdueNanos = 2 * ackWait.toNanos();
             receivingSinceNanos = nowNanos;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Called in the order of delivery, before a handler gets the message. */
     public void received(Delivery delivery, long nowNanos) {
         long sequence = delivery.sequence();
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (delivery.deliveries() == 1) {
                 // First deliveries ascend, so later entries are of a consumer or a stream that was replaced.
                 entries.tailMap(sequence).clear();
@@ -65,8 +60,6 @@ public final class AckFloor implements SharedAcks {
                 entries.pollFirstEntry();
                 first = entries.firstEntry();
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -97,8 +90,7 @@ public final class AckFloor implements SharedAcks {
 
     /** Sends the terminations that are due, which no ack may overtake; returns the message to acknowledge after them, if any. */
     private @Nullable Message finish(List<Delivery> deliveries, @Nullable Runnable termination) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             for (Delivery delivery : deliveries) {
                 // there is none if an earlier attempt to send has failed
                 Entry entry = entries.computeIfAbsent(delivery.sequence(), sequence -> new Entry(delivery));
@@ -106,8 +98,6 @@ public final class AckFloor implements SharedAcks {
                 entry.termination = termination;
             }
             return raise();
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +30,7 @@ public final class FailedMessages {
     /** Above the usual max ack pending of a consumer; the count of an evicted message starts over. */
     private static final int REMEMBERED_MAX = 100_000;
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** Ordered by last failure, oldest first. Guarded by the lock. */
     private final Map<Id, Failed> messages = new LinkedHashMap<>();
@@ -91,42 +90,32 @@ public final class FailedMessages {
      */
     public boolean keep(Message message, @Nullable Throwable cause, Duration delay, NatsClock clock) {
         long until = clock.deadlineAfter(delay.plus(KEPT_MARGIN));
-        lock.lock();
-        try {
+        synchronized (lock) {
             boolean isNew = messages.getOrDefault(Id.of(message), Failed.NEVER).keptUntil == null;
             change(message, before -> new Failed(before.calls, cause, before.letters, until));
             return isNew;
-        } finally {
-            lock.unlock();
         }
     }
 
     public boolean wasKept(Message message) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return messages.getOrDefault(Id.of(message), Failed.NEVER).keptUntil != null;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** The number of messages that were {@linkplain #keep kept} lately, in the streams that match. */
     public long countKept(Predicate<String> streams, NatsClock clock) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return messages.entrySet().stream()
                     .filter(each -> streams.test(each.getKey().stream)
                             && each.getValue().isKept(clock))
                     .count();
-        } finally {
-            lock.unlock();
         }
     }
 
     private Failed change(Message message, UnaryOperator<Failed> change) {
         Id id = Id.of(message);
-        lock.lock();
-        try {
+        synchronized (lock) {
             Failed before = messages.remove(id);
             Failed after = change.apply(before == null ? Failed.NEVER : before);
             messages.put(id, after);
@@ -137,8 +126,6 @@ public final class FailedMessages {
             newestNanos = empty ? stored : Math.max(newestNanos, stored);
             empty = false;
             return after;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -153,23 +140,17 @@ public final class FailedMessages {
         if (empty) {
             return null;
         }
-        lock.lock();
-        try {
+        synchronized (lock) {
             Failed found = messages.get(Id.of(message));
             return found == null ? null : found.cause;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Discards the state of all messages, so that each has all its attempts again. */
     public void clear() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             messages.clear();
             empty = true;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -178,12 +159,9 @@ public final class FailedMessages {
         if (empty) {
             return;
         }
-        lock.lock();
-        try {
+        synchronized (lock) {
             messages.remove(Id.of(message));
             empty = messages.isEmpty();
-        } finally {
-            lock.unlock();
         }
     }
 }

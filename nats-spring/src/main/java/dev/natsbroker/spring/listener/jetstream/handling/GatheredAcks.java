@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 
 /**
@@ -22,7 +21,7 @@ public final class GatheredAcks {
 
     private final String listener;
     private final ScheduledExecutorService scheduler;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** Guarded by the lock, which is held while they are sent: they have left when {@link #send} returns. */
     private final List<Delivery> claimed = new ArrayList<>();
@@ -40,12 +39,9 @@ public final class GatheredAcks {
     /** Settles a delivery that {@linkplain Delivery#sharesAcks shares acknowledgements}; {@link #send} or {@link #sendSoon} must follow. */
     public void add(Delivery delivery) {
         if (delivery.claimAck()) {
-            lock.lock();
-            try {
+            synchronized (lock) {
                 claimed.add(delivery);
                 count = claimed.size();
-            } finally {
-                lock.unlock();
             }
         }
     }
@@ -81,19 +77,19 @@ public final class GatheredAcks {
     }
 
     private void sendClaimed() {
-        lock.lock();
-        try {
-            Delivery.sendAcks(claimed, false);
-        } catch (RuntimeException e) {
-            log.warn(
-                    "Listener '{}' handled {} messages, beginning with {}, but could not acknowledge them: they will be redelivered",
-                    listener,
-                    claimed.size(),
-                    claimed.get(0),
-                    e);
-        } finally {
-            claimed.clear();
-            lock.unlock();
+        synchronized (lock) {
+            try {
+                Delivery.sendAcks(claimed, false);
+            } catch (RuntimeException e) {
+                log.warn(
+                        "Listener '{}' handled {} messages, beginning with {}, but could not acknowledge them: they will be redelivered",
+                        listener,
+                        claimed.size(),
+                        claimed.get(0),
+                        e);
+            } finally {
+                claimed.clear();
+            }
         }
     }
 }

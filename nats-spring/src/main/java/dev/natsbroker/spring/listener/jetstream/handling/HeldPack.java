@@ -9,7 +9,6 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,7 @@ public final class HeldPack<D extends Delivery> {
     private final Receiver<D> receiver;
     private final List<Message> messages;
     private final long arrivedNanos;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** Guarded by the lock, like the next. Empty until the first is asked for. */
     private List<@Nullable D> deliveries = List.of();
@@ -47,8 +46,7 @@ public final class HeldPack<D extends Delivery> {
     }
 
     private D delivery(int index) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (deliveries.isEmpty()) {
                 deliveries = new ArrayList<@Nullable D>(Collections.<@Nullable D>nCopies(messages.size(), null));
             }
@@ -61,8 +59,6 @@ public final class HeldPack<D extends Delivery> {
                 deliveries.set(index, delivery);
             }
             return delivery;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -71,8 +67,7 @@ public final class HeldPack<D extends Delivery> {
     }
 
     private boolean hasRolledBackAck(int from, int to) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             for (int index = from; index < to; index++) {
                 D delivery = existing(index);
                 if (delivery != null && delivery.isAckRolledBack()) {
@@ -80,15 +75,12 @@ public final class HeldPack<D extends Delivery> {
                 }
             }
             return false;
-        } finally {
-            lock.unlock();
         }
     }
 
     private List<PackedMessage> claimAcks(int from, int to, Counters counters) {
         List<PackedMessage> own = new ArrayList<>(to - from);
-        lock.lock();
-        try {
+        synchronized (lock) {
             for (int index = from; index < to; index++) {
                 PackedMessage message = (PackedMessage) messages.get(index);
                 D delivery = existing(index);
@@ -97,8 +89,6 @@ public final class HeldPack<D extends Delivery> {
                 }
             }
             claimed.set(from, to);
-        } finally {
-            lock.unlock();
         }
         return own;
     }

@@ -1,13 +1,12 @@
 package dev.natsbroker.spring.listener.jetstream.source;
 
 import java.time.Duration;
-import java.util.concurrent.locks.ReentrantLock;
 
 /** Measures how many messages a listener finishes in 50 ms. The result changes only when it is told of messages, or of none. Thread-safe. */
 final class HandlingRate {
     static final Duration PERIOD = Duration.ofMillis(50);
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private long startNanos;
 
     /** The messages that were held at the start of the period, and those that have arrived since. */
@@ -21,8 +20,7 @@ final class HandlingRate {
 
     /** @param held the messages that the listener holds, without the new ones */
     void arrived(int messages, int held, long nowNanos) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             long elapsed = nowNanos - startNanos;
             if (elapsed >= PERIOD.toNanos()) {
                 perPeriod = (taken - held) * PERIOD.toNanos() / elapsed;
@@ -32,8 +30,6 @@ final class HandlingRate {
                 perPeriod = taken - held; // it has finished so many already
             }
             taken += messages;
-        } finally {
-            lock.unlock();
         }
     }
 

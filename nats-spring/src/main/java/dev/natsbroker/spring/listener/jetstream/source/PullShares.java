@@ -3,7 +3,6 @@ package dev.natsbroker.spring.listener.jetstream.source;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,7 @@ public final class PullShares {
     private static final int USUAL_REQUEST = 500;
 
     private final Capacity capacity;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Set<Share> waiting = new LinkedHashSet<>();
     private final AtomicInteger reserved = new AtomicInteger();
 
@@ -71,8 +70,7 @@ public final class PullShares {
          * @param cannotWait whether others wait for this source, which then gets one message ahead of its turn
          */
         int take(boolean cannotWait) {
-            lock.lock();
-            try {
+            synchronized (lock) {
                 int batch = 0;
                 if ((first == null || first == this) && isDue(this)) {
                     batch = Math.min(wanted, capacity.free() - reserved.get());
@@ -82,18 +80,13 @@ public final class PullShares {
                 reserveFor(batch);
                 setWaiting(batch <= 0);
                 return batch;
-            } finally {
-                lock.unlock();
             }
         }
 
         /** Gives up its position among those that wait. */
         void leave() {
-            lock.lock();
-            try {
+            synchronized (lock) {
                 setWaiting(false);
-            } finally {
-                lock.unlock();
             }
         }
 

@@ -13,7 +13,6 @@ import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -61,7 +60,7 @@ public final class PullSource implements MessageSource {
     private final String inbox;
     private final Duration expires;
     private final Duration heartbeat;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final PullWindow window = new PullWindow();
     private boolean open;
     private long batchMax;
@@ -172,16 +171,13 @@ public final class PullSource implements MessageSource {
         if (!accepted) {
             pauseRequests(SECOND);
         }
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (share != null) {
                 share.received(count);
             }
             if (window.received(count, size)) {
                 endRound();
             }
-        } finally {
-            lock.unlock();
         }
         pullIfDue();
     }
@@ -303,22 +299,21 @@ public final class PullSource implements MessageSource {
     }
 
     private void pullNow() {
-        lock.lock();
-        try {
-            long now = clock.nanoTime();
-            capacity.adapt(now);
-            boolean mayPull = open && now - notBeforeNanos >= 0;
-            if (share == null) {
-                pullAlone(mayPull);
-            } else {
-                pullAsPartition(share, mayPull);
+        synchronized (lock) {
+            try {
+                long now = clock.nanoTime();
+                capacity.adapt(now);
+                boolean mayPull = open && now - notBeforeNanos >= 0;
+                if (share == null) {
+                    pullAlone(mayPull);
+                } else {
+                    pullAsPartition(share, mayPull);
+                }
+            } catch (IllegalStateException e) {
+                // no connection now; the next tick or the reconnect retries
+                writeOff(SECOND / 2);
+                log.debug("Cannot pull from {}", requests.subject(), e);
             }
-        } catch (IllegalStateException e) {
-            // no connection now; the next tick or the reconnect retries
-            writeOff(SECOND / 2);
-            log.debug("Cannot pull from {}", requests.subject(), e);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -442,11 +437,8 @@ public final class PullSource implements MessageSource {
     }
 
     private void locked(Runnable action) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             action.run();
-        } finally {
-            lock.unlock();
         }
     }
 }

@@ -3,12 +3,11 @@ package dev.natsbroker.spring.listener.jetstream.source;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** A fair semaphore for callers that must not block. Thread-safe. */
 public final class Turns {
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
     private final Queue<CompletableFuture<@Nullable Void>> waiting = new ArrayDeque<>();
     private int free;
 
@@ -19,8 +18,7 @@ public final class Turns {
     /** Returns a turn, which completes when it begins, on the thread that has ended another one. */
     public CompletableFuture<@Nullable Void> take() {
         CompletableFuture<@Nullable Void> turn = new CompletableFuture<>();
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (free > 0) {
                 free--;
                 turn.complete(null);
@@ -28,26 +26,20 @@ public final class Turns {
                 waiting.add(turn);
             }
             return turn;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** The number of turns that have not begun. */
     public int waiting() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return waiting.size();
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Ends a turn, or stops waiting for it. Called once for each turn. */
     public void end(CompletableFuture<@Nullable Void> turn) {
         CompletableFuture<@Nullable Void> next;
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (waiting.remove(turn)) {
                 return;
             }
@@ -56,8 +48,6 @@ public final class Turns {
                 free++;
                 return;
             }
-        } finally {
-            lock.unlock();
         }
         next.complete(null);
     }
