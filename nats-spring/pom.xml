@@ -284,12 +284,17 @@
               <sourceFileExclude>dev/natsbroker/spring/client/dial/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/client/wire/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/core/connection/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/admit/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/answer/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/call/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/consumer/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/deadletter/*.java</sourceFileExclude>
-              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/handling/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/decide/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/lag/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/outbound/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/partition/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/queue/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/run/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/source/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/outbox/table/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/partition/*.java</sourceFileExclude>

@@ -4,7 +4,7 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import dev.natsbroker.spring.topology.TopologyProvisioner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +35,7 @@ final class ListenerSubjectsProvisioner implements SmartLifecycle {
     private static void addSubjects(NatsListenerEndpointRegistry registry) {
         for (NatsListenerContainer listener : registry.getContainers()) {
             try {
-                if (listener instanceof JetStreamListenerContainer jetStream && listener.isAutoStartup()) {
+                if (listener instanceof StreamListenerContainer jetStream && listener.isAutoStartup()) {
                     jetStream.addSubjects();
                 }
             } catch (NatsConnectionException e) { // each further one would wait for its timeout too

@@ -6,7 +6,7 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.connection.DeniedSubjects;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.RoundTrips;
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import dev.natsbroker.spring.permission.UserPermissions;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.Connection;
@@ -104,7 +104,7 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
     private Map<String, Supplier<@Nullable Map<String, Long>>> askMissed() {
         Map<String, Supplier<@Nullable Map<String, Long>>> responses = new TreeMap<>();
         for (NatsListenerContainer listener : listeners.get()) {
-            if (listener instanceof JetStreamListenerContainer jetStream
+            if (listener instanceof StreamListenerContainer jetStream
                     && listener.getConnectionFactory() == connectionFactory) {
                 responses.put(listener.getId(), jetStream.askMissed());
             }
@@ -131,7 +131,7 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
     private void describeMisplaced(Health.Builder builder) {
         Map<String, Map<String, Long>> misplaced = new TreeMap<>();
         for (NatsListenerContainer listener : listeners.get()) {
-            if (listener instanceof JetStreamListenerContainer jetStream
+            if (listener instanceof StreamListenerContainer jetStream
                     && listener.getConnectionFactory() == connectionFactory) {
                 misplaced.put(listener.getId(), jetStream.getMisplaced());
             }
@@ -146,7 +146,7 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
     private void describeFailed(Health.Builder builder) {
         Map<String, Long> failed = new TreeMap<>();
         for (NatsListenerContainer listener : listeners.get()) {
-            if (listener instanceof JetStreamListenerContainer jetStream
+            if (listener instanceof StreamListenerContainer jetStream
                     && listener.getConnectionFactory() == connectionFactory) {
                 failed.put(listener.getId(), jetStream.countKept());
             }

@@ -3,8 +3,8 @@ package dev.natsbroker.autoconfigure.metrics;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.listener.ListenerSnapshot;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.JetStreamListenerState;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -71,12 +71,12 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
                 ListenerSnapshot::dropped);
         gauge(listener, "nats.listener.in.flight", "Messages that are being handled", tags, ListenerSnapshot::inFlight);
         gauge(listener, "nats.listener.lag", "Messages pending for the listener", tags, NatsListenerMeters::lag);
-        if (listener instanceof JetStreamListenerContainer jetStream) {
+        if (listener instanceof StreamListenerContainer jetStream) {
             bindJetStream(jetStream, tags);
         }
     }
 
-    private void bindJetStream(JetStreamListenerContainer listener, Tags tags) {
+    private void bindJetStream(StreamListenerContainer listener, Tags tags) {
         removeOfPredecessor("nats.listener.lag.age", tags);
         TimeGauge.builder(
                         "nats.listener.lag.age",
@@ -114,7 +114,7 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
     }
 
     private void countOfStream(
-            JetStreamListenerContainer listener,
+            StreamListenerContainer listener,
             String name,
             String description,
             Tags tags,
@@ -130,7 +130,7 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
 
     /** The first meter of a scrape has all listeners measure their lag, so that the scrape waits for the server only once. */
     private <T extends NatsListenerContainer> T measured(T listener) {
-        if (listener instanceof JetStreamListenerContainer jetStream && jetStream.measureLag()) {
+        if (listener instanceof StreamListenerContainer jetStream && jetStream.measureLag()) {
             listeners.measureLag();
         }
         return listener;
@@ -141,7 +141,7 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
         return lag == null ? Double.NaN : lag.doubleValue();
     }
 
-    private static double missed(JetStreamListenerContainer listener) {
+    private static double missed(StreamListenerContainer listener) {
         Map<String, Long> missed = listener.askMissed().get();
         return missed == null
                 ? Double.NaN

@@ -10,7 +10,7 @@ import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
-import dev.natsbroker.spring.listener.jetstream.DeadLetterPublisher;
+import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterPublisher;
 import dev.natsbroker.spring.outbox.JdbcOutbox;
 import dev.natsbroker.spring.transaction.RetryingPort;
 import dev.natsbroker.spring.transaction.TransactionalPublisher;

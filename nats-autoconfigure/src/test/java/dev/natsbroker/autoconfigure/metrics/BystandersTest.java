@@ -20,9 +20,10 @@ import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.ListenerState;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.JetStreamMessageHandler;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
+import dev.natsbroker.spring.listener.jetstream.call.Handlers;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.source.ConnectionBudget;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.object.ObjectStoreTemplate;
@@ -450,7 +451,7 @@ class BystandersTest {
 
     private NatsListenerContainer listen(String stream, String consumer, JetStreamOptions api, Runnable handler) {
         JetStreamMessageHandler each = (message, ack) -> handler.run();
-        return run(new JetStreamListenerContainer(
+        return run(new StreamListenerContainer(
                 connections,
                 ConsumerSettings.builder(stream, consumer).build(),
                 ListenerSettings.builder(consumer)
@@ -458,7 +459,7 @@ class BystandersTest {
                         .shutdownTimeout(Wait.BRIEF)
                         .build(),
                 true,
-                each));
+                new Handlers(each, null, null, null)));
     }
 
     /** Starts a relay on many rows of many keys, and returns the meter that shows them. */

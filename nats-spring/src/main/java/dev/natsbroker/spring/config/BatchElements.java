@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.config;
 
-import dev.natsbroker.spring.listener.jetstream.JetStreamBatchMethodHandler.ElementReader;
+import dev.natsbroker.spring.listener.jetstream.call.JetStreamBatchMethodHandler.ElementReader;
 import dev.natsbroker.spring.listener.method.InboundMessage;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
 import dev.natsbroker.spring.listener.method.ListenerMethod;

@@ -2,10 +2,10 @@ package dev.natsbroker.spring.config;
 
 import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;
 import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
-import dev.natsbroker.spring.listener.jetstream.ListenerScheduler;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
 import dev.natsbroker.spring.listener.jetstream.RetrySettings;
 import dev.natsbroker.spring.listener.jetstream.StreamDefinitions;
+import dev.natsbroker.spring.listener.jetstream.run.ListenerScheduler;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;

@@ -7,16 +7,17 @@ import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;
 import dev.natsbroker.spring.listener.jetstream.DeliveryMode;
-import dev.natsbroker.spring.listener.jetstream.HandlerSelector;
-import dev.natsbroker.spring.listener.jetstream.InboxHandlers;
 import dev.natsbroker.spring.listener.jetstream.JetStreamBatchHandler;
-import dev.natsbroker.spring.listener.jetstream.JetStreamBatchMethodHandler;
 import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.JetStreamMessageHandler;
-import dev.natsbroker.spring.listener.jetstream.JetStreamMethodHandler;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
 import dev.natsbroker.spring.listener.jetstream.RetrySettings;
+import dev.natsbroker.spring.listener.jetstream.call.HandlerSelector;
+import dev.natsbroker.spring.listener.jetstream.call.Handlers;
+import dev.natsbroker.spring.listener.jetstream.call.InboxHandlers;
+import dev.natsbroker.spring.listener.jetstream.call.JetStreamBatchMethodHandler;
+import dev.natsbroker.spring.listener.jetstream.call.JetStreamMethodHandler;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import dev.natsbroker.spring.listener.method.ListenerKind;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.MessageSignature;
@@ -156,14 +157,10 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
                 new ListenerAdvice.Listener(getId(), acknowledges(wanted, how), inbox, beans);
         boolean starts = autoStartup(defaults);
         HandlerSelector selector = listenerClass == null ? null : listenerClass.selector(subjects, defaults);
-        JetStreamListenerContainer container = isBatch()
-                ? new JetStreamListenerContainer(
-                        connection(defaults), wanted, how, starts, batchHandler(defaults, listener, once))
-                : new JetStreamListenerContainer(
-                        connection(defaults), wanted, how, starts, handler(defaults, how, listener, once, selector));
-        if (selector != null) {
-            container.setSelector(selector);
-        }
+        Handlers handlers = isBatch()
+                ? new Handlers(null, batchHandler(defaults, listener), selector, once)
+                : new Handlers(handler(defaults, how, listener, selector), null, selector, once);
+        var container = new StreamListenerContainer(connection(defaults), wanted, how, starts, handlers);
         container.setDefaultPrefetch(configured.hasDefaultPrefetch());
         container.setStreamDefinitions(jetStream.getStreamDefinitions());
         container.setScheduler(jetStream.getScheduler());
@@ -317,14 +314,13 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
             NatsListenerContainerFactory defaults,
             ListenerSettings how,
             ListenerAdvice.Listener listener,
-            @Nullable InboxHandlers once,
             @Nullable HandlerSelector selector) {
         if (handler != null) {
             return handler;
         }
         JetStreamMethodHandler each = methodHandler(defaults, how, selector);
         each.setAdvice(called -> adviceOf(called, listener));
-        return once == null ? each : once.wrap(each);
+        return each;
     }
 
     private JetStreamMethodHandler methodHandler(
@@ -342,7 +338,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
     }
 
     private JetStreamBatchHandler batchHandler(
-            NatsListenerContainerFactory defaults, ListenerAdvice.Listener listener, @Nullable InboxHandlers once) {
+            NatsListenerContainerFactory defaults, ListenerAdvice.Listener listener) {
         if (batchHandler != null) {
             return batchHandler;
         }
@@ -361,6 +357,6 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         all.setStream(stream);
         all.setSubjects(subjects);
         all.setAdvice(method -> adviceOf(method, listener));
-        return once == null ? all : once.wrap(all);
+        return all;
     }
 }

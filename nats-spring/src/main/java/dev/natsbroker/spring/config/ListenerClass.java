@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.config;
 
 import dev.natsbroker.spring.listener.jetstream.Ack;
-import dev.natsbroker.spring.listener.jetstream.HandlerMethod;
-import dev.natsbroker.spring.listener.jetstream.HandlerSelector;
+import dev.natsbroker.spring.listener.jetstream.call.HandlerMethod;
+import dev.natsbroker.spring.listener.jetstream.call.HandlerSelector;
 import dev.natsbroker.spring.listener.method.ListenerMethodFactory;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import java.lang.reflect.Method;

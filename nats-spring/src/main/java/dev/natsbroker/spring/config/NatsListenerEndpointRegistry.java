@@ -3,7 +3,7 @@ package dev.natsbroker.spring.config;
 import dev.natsbroker.spring.event.NatsListenerEvent;
 import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
     private final Object lock = new Object();
 
     /** Listeners read it when they start, without the lock. */
-    private final Map<String, JetStreamListenerContainer> ofStreams = new ConcurrentHashMap<>();
+    private final Map<String, StreamListenerContainer> ofStreams = new ConcurrentHashMap<>();
 
     private final Map<String, NatsListenerContainer> containers = new ConcurrentHashMap<>();
     private final Map<String, Supplier<List<ListenerOperation>>> operations = new ConcurrentSkipListMap<>();
@@ -85,7 +85,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
         synchronized (lock) {
             requireFree(endpoint.getId());
             NatsListenerContainer container = factory.createContainer(endpoint);
-            if (container instanceof JetStreamListenerContainer listener) {
+            if (container instanceof StreamListenerContainer listener) {
                 ofStreams.put(endpoint.getId(), listener);
                 listener.setOtherListeners(new SharedConsumers(listener, ofStreams.values()));
             }
@@ -184,7 +184,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
     /** Asks the server for the lag of all JetStream listeners at once, so that reading their states waits at most a second in all. */
     public void measureLag() {
         for (NatsListenerContainer container : containers.values()) {
-            if (container instanceof JetStreamListenerContainer jetStream) {
+            if (container instanceof StreamListenerContainer jetStream) {
                 jetStream.measureLag();
             }
         }

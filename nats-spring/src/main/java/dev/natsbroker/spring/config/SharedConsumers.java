@@ -2,7 +2,7 @@ package dev.natsbroker.spring.config;
 
 import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;
 import dev.natsbroker.spring.listener.jetstream.DeliveryMode;
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import dev.natsbroker.spring.topology.OtherListeners;
 import dev.natsbroker.spring.topology.SubjectFilters;
 import java.util.Collection;
@@ -12,13 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Compares a listener with the others of its application, which may name the same consumer as they would name one group in Kafka. */
-record SharedConsumers(JetStreamListenerContainer own, Collection<JetStreamListenerContainer> all)
-        implements OtherListeners {
+record SharedConsumers(StreamListenerContainer own, Collection<StreamListenerContainer> all) implements OtherListeners {
     private static final Logger log = LoggerFactory.getLogger(SharedConsumers.class);
 
     @Override
     public void check() {
-        onItsStream(true).filter(JetStreamListenerContainer::isReceiving).forEach(this::report);
+        onItsStream(true).filter(StreamListenerContainer::isReceiving).forEach(this::report);
     }
 
     @Override
@@ -34,7 +33,7 @@ record SharedConsumers(JetStreamListenerContainer own, Collection<JetStreamListe
                 .toList();
     }
 
-    private Stream<JetStreamListenerContainer> onItsStream(boolean withItsConsumer) {
+    private Stream<StreamListenerContainer> onItsStream(boolean withItsConsumer) {
         ConsumerSettings consumer = own.getConsumerSettings();
         return all.stream()
                 .filter(other -> other != own && streamOf(other).equals(streamOf(own)))
@@ -43,16 +42,16 @@ record SharedConsumers(JetStreamListenerContainer own, Collection<JetStreamListe
                 .filter(other -> withItsConsumer == other.getSources().equals(own.getSources()));
     }
 
-    private static List<Object> streamOf(JetStreamListenerContainer listener) {
+    private static List<Object> streamOf(StreamListenerContainer listener) {
         String api = listener.getListenerSettings().jetStreamOptions().getPrefix();
         return List.of(listener.getConnectionFactory(), api, listener.getConsumerSettings().stream());
     }
 
-    private static SubjectFilters subjectsOf(JetStreamListenerContainer listener) {
+    private static SubjectFilters subjectsOf(StreamListenerContainer listener) {
         return SubjectFilters.of(listener.getConsumerSettings().filterSubjects());
     }
 
-    private void report(JetStreamListenerContainer other) {
+    private void report(StreamListenerContainer other) {
         String sharing = "Listeners '" + other.getId() + "' and '" + own.getId() + "' both use consumer '"
                 + own.getConsumerSettings().consumer() + "' of stream '" + own.getConsumerSettings().stream() + "'";
         if (!subjectsOf(other).isSameAs(subjectsOf(own))) {

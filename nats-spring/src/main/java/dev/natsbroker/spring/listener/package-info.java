@@ -3,7 +3,7 @@
  *
  * <p>A container receives messages from jnats, invokes the method through Spring's {@code InvocableHandlerMethod} with lazily created headers, and
  * then replies, acknowledges or retries. JetStream containers issue their own pull requests, so that they can mark waiting messages as in progress
- * and nak those that they will not handle. {@code Settlement} decides whether a message is acknowledged, and lists what can put a call in doubt.
+ * and nak those that they will not handle. {@code Decision} decides whether a message is acknowledged, and {@code Outcome} lists what can put a call in doubt.
  */
 @API(status = API.Status.STABLE)
 @NullMarked

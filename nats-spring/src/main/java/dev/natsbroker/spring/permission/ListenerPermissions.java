@@ -5,8 +5,8 @@ import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;
 import dev.natsbroker.spring.listener.jetstream.DeliveryMode;
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import dev.natsbroker.spring.listener.kv.KeyValueListenerContainer;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.permission.Permission.Need;
@@ -37,7 +37,7 @@ final class ListenerPermissions {
     }
 
     void add(NatsListenerContainer listener) {
-        if (listener instanceof JetStreamListenerContainer jetStream) {
+        if (listener instanceof StreamListenerContainer jetStream) {
             addJetStream(jetStream);
         } else if (listener instanceof KeyValueListenerContainer) {
             listener.getSources()
@@ -58,7 +58,7 @@ final class ListenerPermissions {
         }
     }
 
-    private void addJetStream(JetStreamListenerContainer listener) {
+    private void addJetStream(StreamListenerContainer listener) {
         ConsumerSettings consumer = listener.getConsumerSettings();
         ListenerSettings settings = listener.getListenerSettings();
         String prefix = settings.jetStreamOptions().getPrefix();

@@ -12,6 +12,22 @@ import java.util.TreeSet;
 final class PackageTable {
     static final String BASE = "dev.natsbroker.spring";
 
+    private static final String RUN = "listener.jetstream.run";
+    private static final String QUEUE = "listener.jetstream.queue";
+    private static final String ADMIT = "listener.jetstream.admit";
+    private static final String CALL = "listener.jetstream.call";
+    private static final String DECIDE = "listener.jetstream.decide";
+    private static final String ANSWER = "listener.jetstream.answer";
+    private static final Set<String> BELOW_STAGES = Set.of(
+            "listener.jetstream",
+            "listener.jetstream.consumer",
+            "listener",
+            "listener.method",
+            "transaction",
+            "core",
+            "support",
+            "support.converter");
+
     private static final Map<String, Set<String>> ALLOWED = new LinkedHashMap<>();
 
     static {
@@ -56,47 +72,49 @@ final class PackageTable {
         row("listener.jetstream.consumer", "topology", "core", "support");
         row("listener.jetstream.source", "listener", "core");
         row("listener.jetstream.lag", "listener.jetstream.source", "core");
-        row("listener.jetstream.handling", "listener", "listener.method", "transaction", "core", "support.converter");
-        row(
-                "listener.jetstream.outbound",
-                "listener.method",
-                "listener.jetstream.consumer",
-                "listener",
-                "core",
-                "support");
-        row(
-                "listener.jetstream.deadletter",
-                "listener.jetstream.consumer",
-                "listener.jetstream.source",
-                "listener.jetstream.handling",
-                "listener.jetstream.outbound",
-                "listener",
-                "topology",
-                "core",
-                "support");
-        row(
-                "listener.jetstream.partition",
-                "listener.jetstream.consumer",
-                "listener.jetstream.handling",
-                "topology",
-                "core");
         row(
                 "listener.jetstream",
-                "result",
-                "listener.jetstream.partition",
-                "listener.jetstream.deadletter",
                 "listener.jetstream.consumer",
-                "listener.jetstream.source",
-                "listener.jetstream.lag",
-                "listener.jetstream.handling",
-                "listener.jetstream.outbound",
                 "listener",
                 "listener.method",
                 "topology",
                 "transaction",
                 "core",
-                "support",
-                "support.converter");
+                "support");
+        row(
+                "listener.jetstream.outbound",
+                "listener.method",
+                "listener.jetstream.consumer",
+                "listener",
+                "core",
+                "support");
+        row(
+                "listener.jetstream.deadletter",
+                "listener.jetstream.consumer",
+                "listener.jetstream.outbound",
+                "listener",
+                "topology",
+                "core",
+                "support");
+        row("listener.jetstream.partition", "listener.jetstream.consumer", ANSWER, "topology", "core");
+        // The stages of a listener, from the last. Each may use only later ones; a source knows no more than its sink.
+        stage(ANSWER, "listener.jetstream.deadletter", "listener.jetstream.outbound");
+        stage(DECIDE, ANSWER);
+        stage(CALL, DECIDE, ANSWER, "listener.jetstream.outbound", "result");
+        stage(ADMIT, CALL, DECIDE, ANSWER, "listener.jetstream.partition");
+        stage(QUEUE, ADMIT, CALL, DECIDE, ANSWER);
+        stage(
+                RUN,
+                "listener.jetstream.source",
+                QUEUE,
+                ADMIT,
+                CALL,
+                DECIDE,
+                ANSWER,
+                "listener.jetstream.partition",
+                "listener.jetstream.deadletter",
+                "listener.jetstream.lag",
+                "topology");
         row(
                 "listener.kv",
                 "bucket",
@@ -110,6 +128,8 @@ final class PackageTable {
         row(
                 "config",
                 "result",
+                RUN,
+                CALL,
                 "listener.kv",
                 "listener.jetstream",
                 "listener",
@@ -123,6 +143,7 @@ final class PackageTable {
                 "support.converter");
         row(
                 "permission",
+                RUN,
                 "core.connection",
                 "config",
                 "listener.kv",
@@ -166,6 +187,12 @@ final class PackageTable {
 
     private static void row(String name, String... allowed) {
         ALLOWED.put(name, Set.of(allowed));
+    }
+
+    private static void stage(String name, String... allowed) {
+        Set<String> all = new TreeSet<>(BELOW_STAGES);
+        all.addAll(Set.of(allowed));
+        ALLOWED.put(name, all);
     }
 
     static Set<String> rows() {

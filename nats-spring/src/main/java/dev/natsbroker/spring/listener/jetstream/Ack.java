@@ -1,9 +1,9 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.core.NatsTimeoutException;
-import io.nats.client.Message;
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /**
  * Handle for acknowledging a message, or all messages of a batch, with {@link AckMode#MANUAL}. Only the first call that settles a message
@@ -18,25 +18,19 @@ import java.util.List;
  */
 public interface Ack {
     /**
-     * Creates a handle for a message that was fetched from a consumer rather than received by a listener.
-     *
-     * @param confirmTimeout the timeout of {@link #ackSync()}
-     */
-    static Ack of(Message message, Duration confirmTimeout) {
-        return ListenerDelivery.ofFetched(message, confirmTimeout);
-    }
-
-    /**
      * Creates a handle for a subset of a batch, leaving the other messages to the listener.
      *
      * @param batch the handle passed to a {@link JetStreamBatchHandler}
      * @param indexes of the messages in the batch, from 0
      */
     static Ack ofSome(Ack batch, List<Integer> indexes) {
-        if (batch instanceof ListenerDelivery.Batch deliveries) {
-            return deliveries.of(indexes);
-        }
-        throw new IllegalArgumentException(batch + " is not the acknowledgement that a batch handler was given");
+        return batch.some(indexes);
+    }
+
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    default Ack some(List<Integer> indexes) {
+        throw new IllegalArgumentException(this + " is not the acknowledgement that a batch handler was given");
     }
 
     /** Acknowledges the message without waiting for the server. */

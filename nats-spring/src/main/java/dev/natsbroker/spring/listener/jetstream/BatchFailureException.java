@@ -59,18 +59,33 @@ public class BatchFailureException extends NatsException {
         return this;
     }
 
-    /** How many messages from the start of the batch the handler has tried, including the failed ones. */
-    int countHandled(int size) {
+    /**
+     * How many messages from the start of the batch the handler has tried, including the failed ones.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public int countHandled(int size) {
         return leavesOthersUnhandled ? 0 : size;
     }
 
-    /** Whether the transaction around the batch was rolled back. */
-    boolean isUndone(TransactionWatch transactions) {
+    /**
+     * Whether the transaction around the batch was rolled back.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public boolean isUndone(TransactionWatch transactions) {
         return isRolledBack || transactions.isOwnRolledBack();
     }
 
-    /** Whether any other rollback may have undone the work of a successful message. */
-    boolean isInDoubt(TransactionWatch transactions) {
+    /**
+     * Whether any other rollback may have undone the work of a successful message.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public boolean isInDoubt(TransactionWatch transactions) {
         return !areOthersCommitted && transactions.mayHaveRolledBack();
     }
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import java.util.Map;
+import org.apiguardian.api.API;
 
 /**
  * Thrown by a batch handler that stops at its first failure. The messages before that have succeeded, and the handler is called again with those
@@ -19,8 +20,10 @@ public class BatchStoppedException extends BatchFailureException {
         this.index = index;
     }
 
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
     @Override
-    int countHandled(int size) {
+    public int countHandled(int size) {
         return Math.min(index + 1, super.countHandled(size));
     }
 }

@@ -10,6 +10,7 @@ import io.nats.client.api.ReplayPolicy;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,8 +101,13 @@ public record ConsumerSettings(
         return new Builder(stream, consumer);
     }
 
-    /** These settings for one partition of the stream. */
-    ConsumerSettings on(String partition) {
+    /**
+     * These settings for one partition of the stream.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public ConsumerSettings on(String partition) {
         return new ConsumerSettings(
                 partition,
                 consumer,
@@ -123,7 +129,9 @@ public record ConsumerSettings(
                 orderByKey);
     }
 
-    ListenerConsumer declared(AckPolicy ackPolicy) {
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    public ListenerConsumer declared(AckPolicy ackPolicy) {
         return new ListenerConsumer(
                 stream,
                 consumer,
@@ -146,13 +154,23 @@ public record ConsumerSettings(
                 orderByKey);
     }
 
-    /** Returns a human-readable description of the consumer. */
-    String describe() {
+    /**
+     * Returns a human-readable description of the consumer.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public String describe() {
         return (consumer == null ? "ordered consumer" : "consumer '" + consumer + "'") + " of stream '" + stream + "'";
     }
 
-    /** Which messages an ordered consumer delivers. */
-    ConsumerConfiguration selection() {
+    /**
+     * Which messages an ordered consumer delivers.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public ConsumerConfiguration selection() {
         return ConsumerConfiguration.builder()
                 .filterSubjects(filterSubjects.isEmpty() ? List.of(">") : filterSubjects)
                 .headersOnly(headersOnly)

@@ -72,12 +72,19 @@ public record ListenerSettings(
         }
     }
 
-    BatchLimits batchLimits() {
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    public BatchLimits batchLimits() {
         return new BatchLimits(id, batchSize, batchSize == DEFAULT_BATCH_SIZE, prefetch, concurrency);
     }
 
-    /** These settings, in the connection's domain unless they name one. */
-    ListenerSettings on(NatsConnectionFactory connection) {
+    /**
+     * These settings, in the connection's domain unless they name one.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public ListenerSettings on(NatsConnectionFactory connection) {
         return new ListenerSettings(
                 id,
                 ackMode,

@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import dev.natsbroker.spring.listener.jetstream.handling.TerminalFailures;
+import dev.natsbroker.spring.listener.method.TerminalFailures;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.util.ArrayList;

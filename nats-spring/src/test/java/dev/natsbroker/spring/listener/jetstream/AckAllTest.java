@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.listener.ListenerCounters;
-import dev.natsbroker.spring.listener.jetstream.handling.AckFloor;
-import dev.natsbroker.spring.listener.jetstream.handling.Counters;
-import dev.natsbroker.spring.listener.jetstream.handling.Delivery;
+import dev.natsbroker.spring.listener.jetstream.answer.AckFloor;
+import dev.natsbroker.spring.listener.jetstream.answer.Counters;
+import dev.natsbroker.spring.listener.jetstream.answer.Delivery;
 import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.Message;
 import io.nats.client.PullSubscribeOptions;
@@ -129,13 +129,12 @@ class AckAllTest {
     }
 
     private static Delivery receive(AckFloor floor, Message message, long nowNanos) {
-        Delivery delivery = new ListenerDelivery(
+        Delivery delivery = new Delivery(
                 message,
-                new Delivery.DeliverySettings(true, LIMIT, () -> false, NatsClock.system()),
-                new Counters(new ListenerCounters()),
+                new Delivery.DeliverySettings(
+                        true, LIMIT, null, new Counters(new ListenerCounters()), NatsClock.system()),
                 floor,
-                nowNanos,
-                null);
+                nowNanos);
         floor.received(delivery, nowNanos);
         return delivery;
     }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.NatsHeaders;
+import dev.natsbroker.spring.listener.jetstream.answer.Delivery;
+import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterPublisher;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerConfiguration;
@@ -41,7 +43,7 @@ class FetchedMessagesTest {
     @Test
     void shouldSettleOnce() throws Exception {
         // given
-        Ack ack = Ack.of(fetch(), LIMIT);
+        Ack ack = Delivery.ofFetched(fetch(), LIMIT);
 
         // when
         ack.nak();
@@ -51,7 +53,7 @@ class FetchedMessagesTest {
         assertThat(ack.isSettled()).isTrue();
         Message again = fetch();
         assertThat(again.metaData().deliveredCount()).isEqualTo(2);
-        Ack.of(again, LIMIT).ackSync();
+        Delivery.ofFetched(again, LIMIT).ackSync();
         fixture.awaitAllAcknowledged(1);
     }
 

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
-import dev.natsbroker.spring.listener.jetstream.handling.TerminalFailures;
+import dev.natsbroker.spring.listener.jetstream.call.Handlers;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
+import dev.natsbroker.spring.listener.method.TerminalFailures;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
@@ -37,7 +39,7 @@ final class JetStreamFixture implements AfterEachCallback {
     static final Duration ACK_WAIT = Duration.ofHours(1);
 
     private final BrokerFixture nats;
-    private final List<JetStreamListenerContainer> containers = new ArrayList<>();
+    private final List<StreamListenerContainer> containers = new ArrayList<>();
     private final String id = UUID.randomUUID().toString().substring(0, 8);
     private final Connection connection;
 
@@ -188,36 +190,41 @@ final class JetStreamFixture implements AfterEachCallback {
         return new RetrySettings(attempts, Duration.ofMillis(20), 1, Duration.ofMillis(20), TerminalFailures.DEFAULT);
     }
 
-    JetStreamListenerContainer start(
+    StreamListenerContainer start(
             ConsumerSettings.Builder consumer, ListenerSettings.Builder settings, JetStreamMessageHandler handler) {
-        JetStreamListenerContainer container = container(nats.connectionFactory(), consumer, settings, handler);
+        StreamListenerContainer container = container(nats.connectionFactory(), consumer, settings, handler);
         container.start();
         return container;
     }
 
-    JetStreamListenerContainer container(
+    StreamListenerContainer container(
             NatsConnectionFactory factory,
             ConsumerSettings.Builder consumer,
             ListenerSettings.Builder settings,
             JetStreamMessageHandler handler) {
-        return stopLater(new JetStreamListenerContainer(factory, consumer.build(), settings.build(), true, handler));
+        return stopLater(new StreamListenerContainer(
+                factory, consumer.build(), settings.build(), true, new Handlers(handler, null, null, null)));
     }
 
-    JetStreamListenerContainer startBatch(
+    StreamListenerContainer startBatch(
             ConsumerSettings.Builder consumer, ListenerSettings.Builder settings, JetStreamBatchHandler handler) {
-        JetStreamListenerContainer container = stopLater(new JetStreamListenerContainer(
-                nats.connectionFactory(), consumer.build(), settings.build(), true, handler));
+        StreamListenerContainer container = stopLater(new StreamListenerContainer(
+                nats.connectionFactory(),
+                consumer.build(),
+                settings.build(),
+                true,
+                new Handlers(null, handler, null, null)));
         container.start();
         return container;
     }
 
-    private JetStreamListenerContainer stopLater(JetStreamListenerContainer container) {
+    private StreamListenerContainer stopLater(StreamListenerContainer container) {
         containers.add(container);
         return container;
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        containers.forEach(JetStreamListenerContainer::stop);
+        containers.forEach(StreamListenerContainer::stop);
     }
 }

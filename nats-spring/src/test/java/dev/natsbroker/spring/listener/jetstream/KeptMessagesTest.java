@@ -6,6 +6,7 @@ import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import io.nats.client.Message;
 import io.nats.client.api.RetentionPolicy;
@@ -67,7 +68,7 @@ class KeptMessagesTest {
                 .addStream(StreamConfiguration.builder(fixture.streamConfiguration())
                         .retentionPolicy(retention)
                         .build());
-        JetStreamListenerContainer listener = fixture.start(fixture.consumerSettings(), settings(), this::handle);
+        StreamListenerContainer listener = fixture.start(fixture.consumerSettings(), settings(), this::handle);
         fixture.publish("a", "bad");
         awaitRetriesBeyondTheFifth();
         fixture.publish("a", "good");
@@ -117,7 +118,7 @@ class KeptMessagesTest {
     @ValueSource(strings = {"bad", "unreadable"})
     void shouldLeaveForARestartWhatMayNotBeRetried(String payload) throws Exception {
         fixture.createStream().publish("a", payload);
-        JetStreamListenerContainer listener = fixture.start(
+        StreamListenerContainer listener = fixture.start(
                 fixture.consumerSettings(),
                 payload.equals("bad") ? settings().errorHandler(quickRetries(1)) : settings(),
                 this::handle);
@@ -177,7 +178,7 @@ class KeptMessagesTest {
     @ValueSource(booleans = {false, true})
     void shouldHaveAProblemOnlyWhileTheyStopTheConsumer(boolean isByKey) throws Exception {
         fixture.createStream();
-        JetStreamListenerContainer listener = fixture.start(
+        StreamListenerContainer listener = fixture.start(
                 fixture.consumerSettings().maxAckPending(2).orderByKey(isByKey), settings(), this::handle);
         fixture.publish("a", key("ann"), "bad");
         fixture.publish("a", key("bob"), "good");

@@ -11,6 +11,7 @@ import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.Redrive;
 import dev.natsbroker.spring.core.RedriveStatus;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.topology.PartitionProvisioning;
@@ -127,7 +128,7 @@ class PartitionedListenerTest {
 
     @Test
     void shouldCreateADeclaredStreamAndKeepTheOrderOfEachKey() throws Exception {
-        JetStreamListenerContainer listener = fixture.container(
+        StreamListenerContainer listener = fixture.container(
                 nats.connectionFactory(), byCustomer(), fixture.settings().concurrency(4), noting);
         listener.setStreamDefinitions(name -> declared);
         listener.start();
@@ -143,7 +144,7 @@ class PartitionedListenerTest {
     @ParameterizedTest
     @EnumSource(DeliveryMode.class)
     void shouldFindAStreamThatAppearsLaterAndReplayAllPartitions(DeliveryMode mode) throws Exception {
-        JetStreamListenerContainer listener =
+        StreamListenerContainer listener =
                 fixture.start(fixture.consumerSettings().mode(mode), fixture.settings(), noting);
         assertThat(listener.getProblem()).contains("does not exist");
         createPartitions();
@@ -160,7 +161,7 @@ class PartitionedListenerTest {
     @Test
     void shouldSumTheLagWhilePaused() throws Exception {
         createPartitions();
-        JetStreamListenerContainer listener = fixture.start(fixture.consumerSettings(), fixture.settings(), noting);
+        StreamListenerContainer listener = fixture.start(fixture.consumerSettings(), fixture.settings(), noting);
         listener.pause();
         List<String> published = publishRounds(0, 2);
 
@@ -179,13 +180,13 @@ class PartitionedListenerTest {
         createPartitions();
         List<String> published = publishRounds(0, 20);
         AtomicInteger most = new AtomicInteger();
-        AtomicReference<JetStreamListenerContainer> listener = new AtomicReference<>();
+        AtomicReference<StreamListenerContainer> listener = new AtomicReference<>();
         listener.set(fixture.container(
                 nats.connectionFactory(),
                 fixture.consumerSettings(),
                 fixture.settings().prefetch(prefetch),
                 (message, ack) -> {
-                    JetStreamListenerContainer own = Objects.requireNonNull(listener.get());
+                    StreamListenerContainer own = Objects.requireNonNull(listener.get());
                     if (most.get() == 0) {
                         await().until(() -> own.getJetStreamState().inFlight() >= prefetch);
                     }
@@ -207,7 +208,7 @@ class PartitionedListenerTest {
             publishTo(0, keyIn(0), "busy");
         }
         CountDownLatch release = new CountDownLatch(1);
-        JetStreamListenerContainer listener =
+        StreamListenerContainer listener =
                 fixture.start(fixture.consumerSettings(), fixture.settings().prefetch(40), (message, ack) -> {
                     awaitLatch(release);
                     // A round trip to the quiet partition, or all could be handled while its request is in transit.
@@ -230,7 +231,7 @@ class PartitionedListenerTest {
         createPartitions();
         publishRounds(0, 5);
 
-        JetStreamListenerContainer listener = fixture.startBatch(
+        StreamListenerContainer listener = fixture.startBatch(
                 fixture.consumerSettings(),
                 withDeadLetters()
                         .batchSize(5 * COUNT)
@@ -270,7 +271,7 @@ class PartitionedListenerTest {
         }
         List<String> published = publishRounds(0, 3);
 
-        JetStreamListenerContainer listener =
+        StreamListenerContainer listener =
                 fixture.start(fixture.consumerSettings().provision(Provision.NONE), fixture.settings(), noting);
 
         awaitInOrder(published);
@@ -280,7 +281,7 @@ class PartitionedListenerTest {
     @Test
     void shouldRecreateADeletedConsumerAndNameAMissingPartition() throws Exception {
         createPartitions();
-        JetStreamListenerContainer listener = fixture.start(fixture.consumerSettings(), fixture.settings(), noting);
+        StreamListenerContainer listener = fixture.start(fixture.consumerSettings(), fixture.settings(), noting);
 
         fixture.management().deleteConsumer(stream.streamOf(2), fixture.consumer());
         fixture.management().deleteStream(stream.streamOf(0));
@@ -296,7 +297,7 @@ class PartitionedListenerTest {
     @Test
     void shouldFollowAStreamThatIsMadeAgainWithoutPartitions() throws Exception {
         createPartitions();
-        JetStreamListenerContainer listener = fixture.start(fixture.consumerSettings(), fixture.settings(), noting);
+        StreamListenerContainer listener = fixture.start(fixture.consumerSettings(), fixture.settings(), noting);
         for (String partition : stream.streams()) {
             fixture.management().deleteStream(partition);
         }
@@ -354,7 +355,7 @@ class PartitionedListenerTest {
                             .maximumMessageSize(100_000)
                             .build());
         }
-        JetStreamListenerContainer listener = fixture.start(byCustomer(), settings, noting);
+        StreamListenerContainer listener = fixture.start(byCustomer(), settings, noting);
 
         publishTo(3, keyIn(4), "misplaced");
         publishTo(5, keyIn(4), "misplaced");
@@ -371,7 +372,7 @@ class PartitionedListenerTest {
     @Test
     void shouldNotTakeAKeyThatItsConnectionCannotDecodeForMisplaced() throws Exception {
         createPartitions();
-        JetStreamListenerContainer listener = fixture.start(fixture.consumerSettings(), fixture.settings(), noting);
+        StreamListenerContainer listener = fixture.start(fixture.consumerSettings(), fixture.settings(), noting);
 
         publishTo(stream.partitionOf("Jürgen"), "Jürgen", "placed");
 
@@ -382,7 +383,7 @@ class PartitionedListenerTest {
     @Test
     void shouldKeepAMisplacedMessageThatCannotBecomeADeadLetter() throws Exception {
         createPartitions();
-        JetStreamListenerContainer listener = fixture.start(byCustomer(), fixture.settings(), noting);
+        StreamListenerContainer listener = fixture.start(byCustomer(), fixture.settings(), noting);
 
         publishTo(3, keyIn(4), "misplaced");
 
@@ -395,7 +396,7 @@ class PartitionedListenerTest {
     @Test
     void shouldHandleAndCountAMisplacedMessageWithoutAnOrder() throws Exception {
         createPartitions();
-        JetStreamListenerContainer listener = fixture.start(fixture.consumerSettings(), fixture.settings(), noting);
+        StreamListenerContainer listener = fixture.start(fixture.consumerSettings(), fixture.settings(), noting);
 
         publishTo(3, keyIn(4), "misplaced");
         publishTo(3, "not.known", "foreign");

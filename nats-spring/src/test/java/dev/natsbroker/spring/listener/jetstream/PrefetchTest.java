@@ -4,6 +4,7 @@ import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import io.nats.client.api.ConsumerLimits;
 import io.nats.client.api.StreamConfiguration;
 import java.util.concurrent.CountDownLatch;
@@ -32,14 +33,14 @@ class PrefetchTest {
         void holds(int messages) throws Exception;
     }
 
-    private JetStreamListenerContainer start(ConsumerSettings.Builder consumer, Observer observer) {
+    private StreamListenerContainer start(ConsumerSettings.Builder consumer, Observer observer) {
         return start(consumer, fixture.settings(), observer);
     }
 
-    private JetStreamListenerContainer start(
+    private StreamListenerContainer start(
             ConsumerSettings.Builder consumer, ListenerSettings.Builder settings, Observer observer) {
-        AtomicReference<JetStreamListenerContainer> own = new AtomicReference<>();
-        JetStreamListenerContainer listener = fixture.container(
+        AtomicReference<StreamListenerContainer> own = new AtomicReference<>();
+        StreamListenerContainer listener = fixture.container(
                 nats.connectionFactory(),
                 consumer,
                 settings,
@@ -55,7 +56,7 @@ class PrefetchTest {
         fixture.createStream().publishNumbers(MANY);
         CountDownLatch stuck = new CountDownLatch(1);
         CountDownLatch mayReturn = new CountDownLatch(1);
-        JetStreamListenerContainer first = start(fixture.consumerSettings(), held -> {
+        StreamListenerContainer first = start(fixture.consumerSettings(), held -> {
             if (held > USUAL && stuck.getCount() > 0) {
                 stuck.countDown();
                 JetStreamFixture.awaitLatch(mayReturn);

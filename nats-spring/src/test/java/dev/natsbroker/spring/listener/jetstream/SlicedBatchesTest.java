@@ -5,7 +5,8 @@ import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
-import dev.natsbroker.spring.listener.jetstream.handling.SlicedBatch;
+import dev.natsbroker.spring.listener.jetstream.answer.Batch;
+import dev.natsbroker.spring.listener.jetstream.answer.SlicedBatch;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import java.time.Duration;
@@ -47,7 +48,7 @@ class SlicedBatchesTest {
     /** Fails the messages with these numbers, and notes the others. */
     private JetStreamBatchHandler failing(Integer... numbers) {
         return (messages, ack) -> {
-            if (ListenerDelivery.Batch.deliveriesOf(ack) instanceof SlicedBatch) {
+            if (((Batch) ack).all() instanceof SlicedBatch) {
                 inSlices.addAndGet(messages.size());
             }
             Map<Integer, Throwable> failures = new HashMap<>();
@@ -137,7 +138,7 @@ class SlicedBatchesTest {
 
         fixture.startBatch(fixture.consumerSettings(), fixture.settings().batchSize(10), (messages, ack) -> {
             messages.get(2).nakWithDelay(NEVER);
-            ListenerDelivery.Batch.deliveriesOf(ack).get(5).nak(NEVER);
+            ((Batch) ack).all().get(5).nak(NEVER);
             failing().onMessages(messages, ack);
             handle.complete(ack);
         });

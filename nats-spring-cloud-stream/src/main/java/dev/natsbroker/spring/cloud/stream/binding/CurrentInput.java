@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.cloud.stream.binding;
 
 import dev.natsbroker.spring.listener.jetstream.Ack;
-import dev.natsbroker.spring.listener.jetstream.handling.Interrupts;
+import dev.natsbroker.spring.listener.jetstream.call.Interrupts;
 import org.jspecify.annotations.Nullable;
 
 /** The message or batch that this thread handles. A function's result is published within that call, before the listener can judge it. */
@@ -22,6 +22,6 @@ public final class CurrentInput {
     /** Whether the function was interrupted, and has not settled its input itself, so that its call counts as failed. */
     public static boolean isInterrupted() {
         Ack input = CURRENT.get();
-        return input instanceof Interrupts.Target target && Interrupts.hasHit(target) && !input.isSettled();
+        return input != null && Interrupts.hasHit(input) && !input.isSettled();
     }
 }

@@ -9,8 +9,8 @@ import dev.natsbroker.spring.config.JetStreamListenerEndpoint;
 import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.StreamDefinitions;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import io.nats.client.Connection;
 import io.nats.client.api.StreamConfiguration;
 import java.util.List;
@@ -49,7 +49,7 @@ final class GroupConsumers {
     }
 
     /** Creates the consumer if it is missing, so that it receives messages published from now on. Blocks until the server responds. */
-    JetStreamListenerContainer provision(GroupConsumer consumer) {
+    StreamListenerContainer provision(GroupConsumer consumer) {
         JetStreamListenerEndpoint endpoint = consumer.endpoint(consumer.name());
         // Only the server can store the dead letter of a message that reaches the limit while nobody polls.
         String letters = GroupConsumer.deadLetterTemplate(consumer.properties());
@@ -59,7 +59,7 @@ final class GroupConsumers {
             endpoint.setSettings(settings -> settings.deadLetterSubject(letters));
         }
         endpoint.setHandler((message, ack) -> {});
-        JetStreamListenerContainer container = (JetStreamListenerContainer) factory.createContainer(endpoint);
+        StreamListenerContainer container = (StreamListenerContainer) factory.createContainer(endpoint);
         keep(consumer, container);
         TemporaryFailures.retry(() -> {
             container.provision();
@@ -71,7 +71,7 @@ final class GroupConsumers {
     /** Lets {@code container} recreate the binder's stream if it is deleted. */
     void keep(GroupConsumer consumer, NatsListenerContainer container) {
         StreamConfiguration own = consumer.source().definition();
-        if (own != null && container instanceof JetStreamListenerContainer listener) {
+        if (own != null && container instanceof StreamListenerContainer listener) {
             StreamDefinitions declared = factory.getJetStream().getStreamDefinitions();
             listener.setStreamDefinitions(name -> {
                 StreamConfiguration found = declared.find(name);

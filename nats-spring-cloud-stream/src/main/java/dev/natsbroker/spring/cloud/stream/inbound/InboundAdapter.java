@@ -6,7 +6,7 @@ import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.config.NatsListenerEndpoint;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -143,7 +143,7 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
 
     private long countFailed() {
         return containers.stream()
-                .mapToLong(each -> each instanceof JetStreamListenerContainer listener ? listener.countKept() : 0)
+                .mapToLong(each -> each instanceof StreamListenerContainer listener ? listener.countKept() : 0)
                 .sum();
     }
 

@@ -5,7 +5,7 @@ import dev.natsbroker.spring.cloud.stream.converter.UnpackedData;
 import dev.natsbroker.spring.cloud.stream.headers.HeaderMapper;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.jetstream.Ack;
-import dev.natsbroker.spring.listener.jetstream.JetStreamInboundMessage;
+import dev.natsbroker.spring.listener.jetstream.call.JetStreamInboundMessage;
 import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.support.converter.Charsets;
 import java.util.HashMap;

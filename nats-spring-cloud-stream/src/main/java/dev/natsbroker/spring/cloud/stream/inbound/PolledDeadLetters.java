@@ -2,7 +2,7 @@ package dev.natsbroker.spring.cloud.stream.inbound;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.NatsHeaders;
-import dev.natsbroker.spring.listener.jetstream.DeadLetterPublisher;
+import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterPublisher;
 import io.nats.client.JetStreamOptions;
 import java.time.Duration;
 import org.springframework.cloud.stream.binder.RequeueCurrentMessageException;

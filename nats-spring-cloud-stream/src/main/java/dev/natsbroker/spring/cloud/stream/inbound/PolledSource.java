@@ -5,11 +5,12 @@ import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.ReceivedMessage;
 import dev.natsbroker.spring.listener.jetstream.Ack;
-import dev.natsbroker.spring.listener.jetstream.JetStreamInboundMessage;
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
+import dev.natsbroker.spring.listener.jetstream.answer.Delivery;
+import dev.natsbroker.spring.listener.jetstream.call.JetStreamInboundMessage;
 import dev.natsbroker.spring.listener.jetstream.consumer.DeadLetterSubject;
 import dev.natsbroker.spring.listener.jetstream.consumer.WaitingMessages;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.RetentionPolicy;
 import java.time.Duration;
@@ -41,7 +42,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     private final Map<String, WaitingMessages> waiting = new ConcurrentHashMap<>();
 
     /** Set if messages may wait, also those of a partition that is added later. */
-    private volatile @Nullable JetStreamListenerContainer named;
+    private volatile @Nullable StreamListenerContainer named;
 
     private volatile boolean running;
     private volatile boolean keepsFailed;
@@ -68,7 +69,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     }
 
     private void provision() {
-        JetStreamListenerContainer provisioned = consumers.provision(consumer);
+        StreamListenerContainer provisioned = consumers.provision(consumer);
         if (consumer.properties().getDurableName() != null) {
             waiting.values().forEach(WaitingMessages::close);
             waiting.clear();
@@ -119,7 +120,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     }
 
     private boolean isLeftToOtherRelease(io.nats.client.Message fetched) {
-        JetStreamListenerContainer container = named;
+        StreamListenerContainer container = named;
         return container != null
                 && waiting.computeIfAbsent(fetched.metaData().getStream(), container::openWaitingMessages)
                         .takeIfUnasked(fetched);
@@ -140,7 +141,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     }
 
     private Message<byte[]> message(io.nats.client.Message fetched) {
-        Ack ack = Ack.of(fetched, CONFIRM_TIMEOUT);
+        Ack ack = Delivery.ofFetched(fetched, CONFIRM_TIMEOUT);
         AckCallback callback = new AckCallback(ack, true);
         callback.setKeepsFailed(keepsFailed);
         callback.setDiscardsRejected(consumer.limitsDeliveries() && settings.deadLetterSubject() != null);

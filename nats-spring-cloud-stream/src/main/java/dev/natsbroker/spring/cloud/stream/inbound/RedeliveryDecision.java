@@ -1,10 +1,10 @@
 package dev.natsbroker.spring.cloud.stream.inbound;
 
-import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.ErrorAction;
 import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
 import dev.natsbroker.spring.listener.jetstream.RetrySettings;
-import dev.natsbroker.spring.listener.jetstream.handling.TerminalFailures;
+import dev.natsbroker.spring.listener.jetstream.answer.Delivery;
+import dev.natsbroker.spring.listener.method.TerminalFailures;
 import io.nats.client.Message;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +68,7 @@ final class RedeliveryDecision implements JetStreamErrorHandler {
                 && retries.onFailure(message, failure, attempts) instanceof ErrorAction.Retry retry) {
             return retry;
         }
-        return errors.areHandled(messages.of(message, Ack.of(message, Duration.ZERO)), failure)
+        return errors.areHandled(messages.of(message, Delivery.ofFetched(message, Duration.ZERO)), failure)
                 ? new ErrorAction.Discard("handled by an error handler: " + failure)
                 : new ErrorAction.DeadLetter();
     }

@@ -59,7 +59,7 @@ public final class DeadLetterSender {
         return known;
     }
 
-    static String domainOf(StreamInfo stream) {
+    public static String domainOf(StreamInfo stream) {
         return JsonValueUtils.readString(stream.getJv(), "domain", "");
     }
 
