@@ -1,5 +1,7 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.support.SendInterceptors;
+import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.autoconfigure.client.NatsProperties.AfterCommitTarget;
 import dev.natsbroker.autoconfigure.client.OutboxProperties.InitializeSchema;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -110,7 +112,8 @@ public final class NatsOutboxAutoConfiguration {
                 NatsProperties properties,
                 NatsConnectionFactory connections,
                 ObjectProvider<ObservationRegistry> registry,
-                ObjectProvider<SendObservationConvention> convention) {
+                ObjectProvider<SendObservationConvention> convention,
+                ObjectProvider<SendInterceptor> interceptors) {
             if (properties.getAfterCommit() == AfterCommitTarget.CORE) {
                 throw unusable("nats.after-commit is core, and a row can only be deleted when a stream has"
                         + " acknowledged it; remove one of the two");
@@ -121,13 +124,15 @@ public final class NatsOutboxAutoConfiguration {
                 database.createTables();
             }
             database.requireTables();
-            return new JdbcOutbox(
+            JdbcOutbox outbox = new JdbcOutbox(
                     database,
                     connections,
                     new SendObservations(
                             registry.getIfUnique(() -> ObservationRegistry.NOOP),
                             convention.getIfUnique(),
                             connections.getName()));
+            outbox.useSendInterceptors(SendInterceptors.ofBeans(interceptors));
+            return outbox;
         }
 
         /** Last, because a manager may depend on beans that publish. */

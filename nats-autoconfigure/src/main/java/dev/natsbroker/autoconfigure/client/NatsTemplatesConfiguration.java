@@ -1,5 +1,7 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.support.SendInterceptors;
+import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -27,12 +29,14 @@ class NatsTemplatesConfiguration {
             PayloadConverters converters,
             ObjectProvider<ObservationRegistry> registry,
             ObjectProvider<SendObservationConvention> convention,
+            ObjectProvider<SendInterceptor> interceptors,
             NatsProperties properties) {
         return new TemplateAssembly(
                 converters,
                 registry.getIfUnique(() -> ObservationRegistry.NOOP),
                 convention.getIfUnique(),
                 properties.getObservation().sampling(),
+                SendInterceptors.ofBeans(interceptors),
                 new ReplyThreads());
     }
 

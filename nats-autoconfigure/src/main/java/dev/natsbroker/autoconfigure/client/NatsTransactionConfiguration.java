@@ -1,5 +1,7 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.support.SendInterceptors;
+import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.autoconfigure.client.NatsProperties.AfterCommitTarget;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -39,6 +41,7 @@ class NatsTransactionConfiguration {
             PayloadConverters converters,
             ObjectProvider<Outbox> outboxes,
             ObjectProvider<PublishFailureListener> listener,
+            ObjectProvider<SendInterceptor> interceptors,
             ConfigurableApplicationContext context) {
         boolean hasReactiveTransactions = Beans.exist(context, ReactiveTransactionManager.class);
         if (hasReactiveTransactions && !Beans.exist(context, PlatformTransactionManager.class)) {
@@ -58,6 +61,7 @@ class NatsTransactionConfiguration {
         } else {
             publisher = TransactionalPublisher.withOutbox(outbox, converters);
         }
+        publisher.useSendInterceptors(SendInterceptors.ofBeans(interceptors));
         return hasReactiveTransactions ? publisher.besideReactiveTransactions() : publisher;
     }
 
@@ -74,13 +78,16 @@ class NatsTransactionConfiguration {
                 NatsProperties properties,
                 PayloadConverters converters,
                 ObjectProvider<ReactiveOutbox> outboxes,
+                ObjectProvider<SendInterceptor> interceptors,
                 ConfigurableApplicationContext context) {
             ReactiveOutbox outbox = outboxes.getIfAvailable();
             if (outbox == null) {
                 throw withoutOutbox(properties, context);
             }
             Beans.whenComplete(context, () -> ReactiveListeners.refuseAround(PUBLISHER, context.getBeanFactory()));
-            return new ReactiveTransactionalPublisher(outbox, converters);
+            ReactiveTransactionalPublisher publisher = new ReactiveTransactionalPublisher(outbox, converters);
+            publisher.useSendInterceptors(SendInterceptors.ofBeans(interceptors));
+            return publisher;
         }
 
         private static RuntimeException withoutOutbox(

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsTemplate;
@@ -21,6 +22,7 @@ final class TemplateAssembly {
     private final ObservationRegistry registry;
     private final @Nullable SendObservationConvention convention;
     private final ObservationSampling sampling;
+    private final SendInterceptors interceptors;
     private final Executor replyThreads;
 
     TemplateAssembly(
@@ -28,11 +30,13 @@ final class TemplateAssembly {
             ObservationRegistry registry,
             @Nullable SendObservationConvention convention,
             ObservationSampling sampling,
+            SendInterceptors interceptors,
             Executor replyThreads) {
         this.converters = converters;
         this.registry = registry;
         this.convention = convention;
         this.sampling = sampling;
+        this.interceptors = interceptors;
         this.replyThreads = replyThreads;
     }
 
@@ -42,12 +46,14 @@ final class TemplateAssembly {
     }
 
     NatsTemplate natsTemplate(NatsConnectionFactory connectionFactory, NatsConnectionProperties properties) {
-        return new NatsTemplate(
+        NatsTemplate template = new NatsTemplate(
                 connectionFactory,
                 converters,
                 properties.getRequestTimeout(),
                 observations(connectionFactory),
                 replyThreads);
+        template.useSendInterceptors(interceptors);
+        return template;
     }
 
     JetStreamTemplate jetStreamTemplate(NatsConnectionFactory connectionFactory, NatsProperties.JetStream properties) {
@@ -57,6 +63,7 @@ final class TemplateAssembly {
                 properties.getPublishTimeout(),
                 observations(connectionFactory),
                 replyThreads);
+        template.useSendInterceptors(interceptors);
         Duration deliveryTimeout = properties.determineDeliveryTimeout();
         if (deliveryTimeout != null) {
             template.setDeliveryTimeout(deliveryTimeout);

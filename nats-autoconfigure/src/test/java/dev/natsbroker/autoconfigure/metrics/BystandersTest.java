@@ -5,6 +5,7 @@ import static dev.natsbroker.spring.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.core.ConnectionSettings;
@@ -430,6 +431,7 @@ class BystandersTest {
                 List.of(SubjectPattern.parse(subject)),
                 null,
                 List.of(),
+                SendInterceptors.NONE,
                 concurrency,
                 null,
                 null,

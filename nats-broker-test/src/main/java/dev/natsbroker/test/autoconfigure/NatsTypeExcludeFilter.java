@@ -37,6 +37,7 @@ final class NatsTypeExcludeFilter extends StandardAnnotationCustomizableTypeExcl
                     PREFIX + "listener.NatsListenerErrorHandler",
                     PREFIX + "listener.jetstream.JetStreamErrorHandler",
                     PREFIX + "config.ListenerAnnotationHandler",
+                    PREFIX + "support.SendInterceptor",
                     PREFIX + "observation.ProcessObservationConvention",
                     PREFIX + "observation.SendObservationConvention",
                     PREFIX + "transaction.PublishFailureListener",

@@ -52,6 +52,7 @@ public final class AuthCalloutEndpoint implements NatsListenerEndpoint {
         this.issuer = issuer;
         listener.setQueue(DEFAULT_QUEUE);
         listener.setConcurrency(DEFAULT_CONCURRENCY);
+        listener.setInterceptsReplies(false); // they are for the server
     }
 
     @Override

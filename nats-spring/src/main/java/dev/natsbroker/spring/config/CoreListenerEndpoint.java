@@ -8,6 +8,7 @@ import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.method.ListenerKind;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.support.SendInterceptors;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
@@ -32,6 +33,7 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
     private @Nullable Executor executor;
     private @Nullable Long pendingMessagesMax;
     private @Nullable Long pendingBytesMax;
+    private boolean interceptsReplies = true;
 
     /**
      * Creates an endpoint with the given id and subjects, which may contain wildcards and placeholders.
@@ -74,6 +76,16 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
         this.pendingBytesMax = pendingBytesMax;
     }
 
+    /**
+     * Sets whether replies pass the application's send interceptors; true by default.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void setInterceptsReplies(boolean interceptsReplies) {
+        this.interceptsReplies = interceptsReplies;
+    }
+
     /** Sets a decorator for the observation of message processing. */
     public void setObservationDecorator(UnaryOperator<ListenerObservation> observationDecorator) {
         this.observationDecorator = observationDecorator;
@@ -85,6 +97,7 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
                 subjects,
                 queueOr(defaults.getQueue()),
                 sendTo.stream().map(SubjectPattern::parse).toList(),
+                interceptsReplies ? defaults.sendInterceptors() : SendInterceptors.NONE,
                 orElse(concurrency, defaults.getConcurrency()),
                 executor == null ? defaults.getExecutor() : executor,
                 timeout(defaults),

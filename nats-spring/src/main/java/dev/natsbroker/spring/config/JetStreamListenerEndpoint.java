@@ -320,6 +320,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         }
         JetStreamMethodHandler each = methodHandler(defaults, how, selector);
         each.setAdvice(called -> adviceOf(called, listener));
+        each.useSendInterceptors(defaults.sendInterceptors());
         return each;
     }
 

@@ -6,6 +6,8 @@ import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.NatsListenerErrorHandler;
 import dev.natsbroker.spring.listener.method.ListenerMethodFactory;
+import dev.natsbroker.spring.support.SendInterceptor;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,6 +95,12 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
     @Nullable
     BeanFactory beanFactory() {
         return beanFactory;
+    }
+
+    SendInterceptors sendInterceptors() {
+        return beanFactory == null
+                ? SendInterceptors.NONE
+                : SendInterceptors.ofBeans(beanFactory.getBeanProvider(SendInterceptor.class));
     }
 
     /** The connections by name. */

@@ -4,6 +4,7 @@ import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_COMMIT_HD
 import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_ID_HDR;
 import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_SEQUENCE_HDR;
 
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.Timeouts;
 import dev.natsbroker.spring.client.producer.KeyPolicy;
@@ -30,15 +31,17 @@ import org.jspecify.annotations.Nullable;
 final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.Sender {
     private final NatsConnectionFactory connectionFactory;
     private final PayloadConverters converters;
+    private final SendInterceptors interceptors;
     private final Duration timeout;
     private final KeyPolicy keys;
     private final List<DefaultStreamMessageSpec> messages = new ArrayList<>();
     private boolean committed;
 
     DefaultAtomicBatch(
-            NatsConnectionFactory connectionFactory, PayloadConverters converters, Duration timeout, KeyPolicy keys) {
+            NatsConnectionFactory connectionFactory, PayloadConverters converters, SendInterceptors interceptors, Duration timeout, KeyPolicy keys) {
         this.connectionFactory = connectionFactory;
         this.converters = converters;
+        this.interceptors = interceptors;
         this.timeout = timeout;
         this.keys = keys;
     }
@@ -50,7 +53,7 @@ final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.
 
     @Override
     public AtomicBatch add(String subject, Consumer<StreamMessageSpec> message) {
-        DefaultStreamMessageSpec spec = new DefaultStreamMessageSpec(this, converters, subject, null);
+        DefaultStreamMessageSpec spec = new DefaultStreamMessageSpec(this, converters, interceptors, subject, null);
         message.accept(spec);
         if (spec.pausesKey()) {
             throw new IllegalArgumentException("Message to '" + subject

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.StreamReceipts;
 import dev.natsbroker.spring.observation.NatsObservation;
@@ -29,18 +30,21 @@ final class DefaultMessageSpec implements MessageSpec {
     private final NatsConnectionFactory connectionFactory;
     private final PayloadConverters converters;
     private final SendObservations observations;
+    private final SendInterceptors interceptors;
     private final Executor continuations;
     private final String subject;
     private final @Nullable String template;
     private Duration timeout;
     private @Nullable Object payload;
     private @Nullable Headers headers;
+    private @Nullable Headers intercepted;
     private @Nullable String replyTo;
 
     DefaultMessageSpec(
             NatsConnectionFactory connectionFactory,
             PayloadConverters converters,
             SendObservations observations,
+            SendInterceptors interceptors,
             Executor continuations,
             String subject,
             @Nullable String template,
@@ -48,6 +52,7 @@ final class DefaultMessageSpec implements MessageSpec {
         this.connectionFactory = connectionFactory;
         this.converters = converters;
         this.observations = observations;
+        this.interceptors = interceptors;
         this.continuations = continuations;
         this.subject = SubjectTemplate.requireNoWildcards(subject);
         this.template = template;
@@ -172,8 +177,19 @@ final class DefaultMessageSpec implements MessageSpec {
         return message();
     }
 
+    @Override
+    public void intercept() {
+        intercepted = interceptors.isEmpty() ? null : interceptedHeaders();
+    }
+
+    private Headers interceptedHeaders() {
+        return intercepted != null ? intercepted : interceptors.apply(subject, OutboundMessage.given(payload, headers));
+    }
+
     private OutboundMessage message() {
-        return OutboundMessage.to(subject, payload, headers, converters);
+        return interceptors.isEmpty()
+                ? OutboundMessage.to(subject, payload, headers, converters)
+                : OutboundMessage.intercepted(subject, payload, interceptedHeaders(), converters);
     }
 
     private Connection connection() {

@@ -10,6 +10,7 @@ import static io.nats.client.support.NatsJetStreamConstants.MSG_TTL_HDR;
 import static io.nats.client.support.NatsJetStreamConstants.NATS_SCHEDULE_HDR;
 import static io.nats.client.support.NatsJetStreamConstants.NATS_SCHEDULE_TARGET_HDR;
 
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
@@ -30,9 +31,11 @@ import org.springframework.messaging.support.MessageBuilder;
 final class DefaultStreamMessageSpec implements StreamMessageSpec {
     private final Sender sender;
     private final PayloadConverters converters;
+    private final SendInterceptors interceptors;
     private final String subject;
     private final @Nullable String template;
     private @Nullable Headers headers;
+    private @Nullable Headers intercepted;
     private @Nullable Duration timeout;
     private @Nullable Object payload;
     private @Nullable OnFailure onFailure;
@@ -44,9 +47,10 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
         CompletableFuture<PublishAck> sendAsync(DefaultStreamMessageSpec message);
     }
 
-    DefaultStreamMessageSpec(Sender sender, PayloadConverters converters, String subject, @Nullable String template) {
+    DefaultStreamMessageSpec(Sender sender, PayloadConverters converters, SendInterceptors interceptors, String subject, @Nullable String template) {
         this.sender = sender;
         this.converters = converters;
+        this.interceptors = interceptors;
         this.subject = SubjectTemplate.requireNoWildcards(subject);
         this.template = template;
     }
@@ -71,9 +75,19 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
         return (payload instanceof Message<?> message ? message.getPayload() : payload) instanceof byte[];
     }
 
+    @Override
+    public void intercept() {
+        intercepted = interceptors.isEmpty() ? null : interceptedHeaders();
+    }
+
+    private Headers interceptedHeaders() {
+        return intercepted != null ? intercepted : interceptors.apply(subject, OutboundMessage.given(payload, headers));
+    }
+
     OutboundMessage message() {
-        OutboundMessage message =
-                OutboundMessage.to(subject, payload, headers == null || headers.isEmpty() ? null : headers, converters);
+        OutboundMessage message = interceptors.isEmpty()
+                ? OutboundMessage.to(subject, payload, headers == null || headers.isEmpty() ? null : headers, converters)
+                : OutboundMessage.intercepted(subject, payload, interceptedHeaders(), converters);
         Headers all = message.headers();
         if (pausesKey() && (all == null || !all.containsKey(MessageKeys.WIRE_HEADER))) {
             throw new IllegalStateException(

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import org.apiguardian.api.API;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
@@ -121,4 +122,14 @@ public interface JetStreamOperations {
      * @throws JetStreamException if the server rejects a request
      */
     <T extends @Nullable Object> T execute(ConnectionCallback<T> action);
+
+    /**
+     * Whether messages pass send interceptors.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default boolean hasSendInterceptors() {
+        return false;
+    }
 }

@@ -1,5 +1,8 @@
 package dev.natsbroker.spring.core;
 
+import org.apiguardian.api.API;
+import dev.natsbroker.spring.support.SendInterceptors;
+import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.client.pull.ConsumerFetch;
@@ -33,6 +36,7 @@ public class JetStreamTemplate implements JetStreamOperations {
     private final Duration timeout;
     private final StreamSender sender;
     private final AtomicInteger fetches = new AtomicInteger();
+    private volatile SendInterceptors interceptors = SendInterceptors.NONE;
 
     /** Creates a template with a timeout of 5 s for blocking publishes and two minutes for asynchronous ones, and no observations. */
     public JetStreamTemplate(NatsConnectionFactory connectionFactory, PayloadConverters converters) {
@@ -76,6 +80,33 @@ public class JetStreamTemplate implements JetStreamOperations {
         sender.deliveryTimeout(deliveryTimeout);
     }
 
+    /**
+     * Sets the interceptors, which run in the order of the list; none by default. With Spring Boot, an auto-configured template has the
+     * application's beans.
+     *
+     * @since 0.11.0
+     */
+    public void setSendInterceptors(List<? extends SendInterceptor> interceptors) {
+        useSendInterceptors(SendInterceptors.of(interceptors));
+    }
+
+    /**
+     * Sets interceptors that may be looked up later.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void useSendInterceptors(SendInterceptors interceptors) {
+        this.interceptors = interceptors;
+    }
+
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    @Override
+    public boolean hasSendInterceptors() {
+        return !interceptors.isEmpty();
+    }
+
     @Override
     public PublishAck publish(String subject, @Nullable Object payload) {
         return spec(subject, null).payload(payload).publish();
@@ -92,7 +123,7 @@ public class JetStreamTemplate implements JetStreamOperations {
     }
 
     private StreamMessageSpec spec(String subject, @Nullable String template) {
-        return new DefaultStreamMessageSpec(sender, converters, subject, template);
+        return new DefaultStreamMessageSpec(sender, converters, interceptors, subject, template);
     }
 
     @Override
@@ -102,7 +133,7 @@ public class JetStreamTemplate implements JetStreamOperations {
 
     @Override
     public AtomicBatch atomicBatch() {
-        return new DefaultAtomicBatch(connectionFactory, converters, timeout, sender.continuing());
+        return new DefaultAtomicBatch(connectionFactory, converters, interceptors, timeout, sender.continuing());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import org.apiguardian.api.API;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.converter.DeclaredValue;
 import io.nats.client.Message;
@@ -80,4 +81,13 @@ public interface MessageSpec {
      * @throws RemoteErrorException if one of the replies is an error
      */
     <T> List<T> requestMany(RequestMany limits, Class<T> replyType);
+
+    /**
+     * Runs the send interceptors now, for a caller that sends the message from another thread, or more than once. Set the payload and all
+     * headers first.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default void intercept() {}
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import org.apiguardian.api.API;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -50,4 +51,24 @@ public interface NatsOperations {
      * @throws NatsException if the callback fails with a checked exception
      */
     <T extends @Nullable Object> T execute(ConnectionCallback<T> action);
+
+    /**
+     * Whether messages pass send interceptors.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default boolean hasSendInterceptors() {
+        return false;
+    }
+
+    /**
+     * Like {@link #to}, for a subject in which braces are no placeholders, as in {@link #publish}.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default MessageSpec toLiteral(String subject) {
+        return to(subject);
+    }
 }

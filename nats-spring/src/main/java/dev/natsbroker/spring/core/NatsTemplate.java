@@ -1,5 +1,9 @@
 package dev.natsbroker.spring.core;
 
+import java.util.List;
+import org.apiguardian.api.API;
+import dev.natsbroker.spring.support.SendInterceptors;
+import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.observation.SendObservations;
@@ -24,6 +28,7 @@ public class NatsTemplate implements NatsOperations {
     private final Duration requestTimeout;
     private final SendObservations observations;
     private final Executor continuations;
+    private volatile SendInterceptors interceptors = SendInterceptors.NONE;
 
     /** Creates a template with a request timeout of 5 s and no observations. */
     public NatsTemplate(NatsConnectionFactory connectionFactory, PayloadConverters converters) {
@@ -53,9 +58,36 @@ public class NatsTemplate implements NatsOperations {
         this.continuations = continuations;
     }
 
+    /**
+     * Sets the interceptors, which run in the order of the list; none by default. With Spring Boot, an auto-configured template has the
+     * application's beans.
+     *
+     * @since 0.11.0
+     */
+    public void setSendInterceptors(List<? extends SendInterceptor> interceptors) {
+        useSendInterceptors(SendInterceptors.of(interceptors));
+    }
+
+    /**
+     * Sets interceptors that may be looked up later.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void useSendInterceptors(SendInterceptors interceptors) {
+        this.interceptors = interceptors;
+    }
+
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    @Override
+    public boolean hasSendInterceptors() {
+        return !interceptors.isEmpty();
+    }
+
     @Override
     public void publish(String subject, @Nullable Object payload) {
-        if (observations.isNoop()) {
+        if (observations.isNoop() && interceptors.isEmpty()) {
             OutboundMessage message = OutboundMessage.to(subject, payload, null, converters);
             Requests.publish(
                     connectionFactory.getConnection(),
@@ -85,9 +117,16 @@ public class NatsTemplate implements NatsOperations {
                 : spec(SubjectTemplate.expand(subject, variables), subject);
     }
 
+    /** @hidden */
+    @API(status = API.Status.INTERNAL)
+    @Override
+    public MessageSpec toLiteral(String subject) {
+        return spec(subject, null);
+    }
+
     private MessageSpec spec(String subject, @Nullable String template) {
         return new DefaultMessageSpec(
-                connectionFactory, converters, observations, continuations, subject, template, requestTimeout);
+                connectionFactory, converters, observations, interceptors, continuations, subject, template, requestTimeout);
     }
 
     @Override

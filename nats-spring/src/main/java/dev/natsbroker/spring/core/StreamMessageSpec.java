@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import org.apiguardian.api.API;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.converter.DeclaredValue;
 import io.nats.client.api.PublishAck;
@@ -130,4 +131,13 @@ public interface StreamMessageSpec {
 
     /** Publishes asynchronously, and in order as {@link JetStreamOperations#publishAsync} does. */
     CompletableFuture<PublishAck> publishAsync();
+
+    /**
+     * Runs the send interceptors now, for a caller that sends the message from another thread, or more than once. Set the payload and all
+     * headers first.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default void intercept() {}
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.exchange;
 
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.core.MessageSpec;
 import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.spring.listener.method.GenericTypes;
@@ -176,7 +177,7 @@ final class ExchangeMethod {
     @Nullable
     Object invoke(@Nullable Object... values) {
         if (elements != null) {
-            return Reactor.elements(elements, () -> requestAsync(values));
+            return Reactor.elements(elements, operations, () -> requestAsync(values));
         }
         Object result = send(values);
         if (suspended != null) {
@@ -194,11 +195,11 @@ final class ExchangeMethod {
                 return CompletableFuture.completedFuture(null)
                         .thenAccept(ignored -> spec(values).publish());
             case PUBLISH_MONO:
-                return Reactor.run(() -> spec(values).publish());
+                return Reactor.run(operations, () -> spec(values).publish());
             case FUTURE:
                 return requestAsync(values);
             case MONO:
-                return Reactor.mono(() -> requestAsync(values));
+                return Reactor.mono(operations, () -> requestAsync(values));
             default:
                 return valueOf(spec(values).request(replyType));
         }
@@ -258,16 +259,25 @@ final class ExchangeMethod {
             return Mono.class;
         }
 
-        static Object elements(ReactiveAdapter adapter, Supplier<CompletableFuture<?>> request) {
-            return adapter.fromPublisher(((Mono<?>) mono(request)).flatMapIterable(reply -> (List<?>) reply));
+        static Object elements(ReactiveAdapter adapter, NatsOperations nats, Supplier<CompletableFuture<?>> request) {
+            return adapter.fromPublisher(mono(nats, request).flatMapIterable(reply -> (List<?>) reply));
         }
 
-        static Object run(Runnable send) {
-            return ReactorObservations.run(send);
+        static Object run(NatsOperations nats, Runnable send) {
+            if (!nats.hasSendInterceptors()) {
+                return ReactorObservations.run(send);
+            }
+            Supplier<CompletableFuture<?>> sent = () -> {
+                send.run();
+                return CompletableFuture.completedFuture(true);
+            };
+            return mono(nats, sent).then();
         }
 
-        static Object mono(Supplier<CompletableFuture<?>> request) {
-            return ReactorObservations.future(request);
+        static Mono<?> mono(NatsOperations nats, Supplier<CompletableFuture<?>> request) {
+            return nats.hasSendInterceptors()
+                    ? Mono.deferContextual(context -> ReactorObservations.<Object>future(() -> SendInterceptors.withScopedValues(context.stream(), request)))
+                    : ReactorObservations.future(request);
         }
     }
 }

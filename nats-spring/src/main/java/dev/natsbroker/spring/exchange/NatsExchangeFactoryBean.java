@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.exchange;
 
+import dev.natsbroker.spring.support.SendInterceptors;
+import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.core.NatsOperations;
@@ -54,7 +56,9 @@ public final class NatsExchangeFactoryBean<T> implements FactoryBean<T>, BeanFac
                         .getBeanProvider(NatsConnectionFactory.class)
                         .orderedStream()
                         .toList()));
-        return new NatsTemplate(connections.get(connection), beans.getBean(PayloadConverters.class));
+        NatsTemplate template = new NatsTemplate(connections.get(connection), beans.getBean(PayloadConverters.class));
+        template.useSendInterceptors(SendInterceptors.ofBeans(beans.getBeanProvider(SendInterceptor.class)));
+        return template;
     }
 
     private static String resolve(BeanFactory beans, String text) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.springframework.util.Assert;
  * @param subjects the subjects to subscribe to
  * @param queue the queue group, null for none
  * @param sendTo the subjects for return values if a message has no reply subject
+ * @param sendInterceptors the interceptors of results and replies
  * @param concurrency maximum number of messages processed concurrently, at least 1
  * @param executor runs the handler; null for the receiving thread, or the listener's own threads if the concurrency is above 1
  * @param timeout the processing timeout per message, null for no limit
@@ -30,6 +32,7 @@ public record CoreListenerOptions(
         List<SubjectPattern> subjects,
         @Nullable String queue,
         List<SubjectPattern> sendTo,
+        SendInterceptors sendInterceptors,
         int concurrency,
         @Nullable Executor executor,
         @Nullable Duration timeout,

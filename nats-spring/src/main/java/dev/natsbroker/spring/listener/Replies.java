@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.NatsHeaders;
@@ -26,12 +27,14 @@ final class Replies {
 
     private final PayloadConverters converters;
     private final List<SubjectPattern> sendTo;
+    private final SendInterceptors interceptors;
     private final boolean includeExceptionMessage;
     private final ListenerObservation observation;
 
     Replies(PayloadConverters converters, CoreListenerOptions options, ListenerObservation observation) {
         this.converters = converters;
         this.sendTo = options.sendTo();
+        this.interceptors = options.sendInterceptors();
         this.includeExceptionMessage = options.includeExceptionMessage();
         this.observation = observation;
     }
@@ -79,14 +82,16 @@ final class Replies {
             OutboundMessage reply) {
         PublishInstructions.removeCopied(reply.headers(), message.getHeaders());
         if (requester != null) {
-            publish(connection, requester, reply.headers(), reply.body());
+            Headers headers = interceptors.isEmpty() ? reply.headers() : interceptors.apply(requester, reply.headers());
+            publish(connection, requester, headers, reply.body());
             return;
         }
         for (SubjectPattern target : sendTo) {
             String subject =
                     target.hasVariables() ? target.expand(pattern.variablesOf(message.getSubject())) : target.subject();
-            Headers headers = new Headers(reply.headers());
-            MessageKeys.inherit(message.getHeaders(), headers);
+            Headers keyed = new Headers(reply.headers());
+            MessageKeys.inherit(message.getHeaders(), keyed);
+            Headers headers = interceptors.isEmpty() ? keyed : interceptors.apply(subject, keyed);
             observation.send(
                     subject, target.pattern(), headers, () -> publish(connection, subject, headers, reply.body()));
         }
@@ -112,7 +117,7 @@ final class Replies {
     void sendNoValue(Connection connection, Message message) {
         String requester = requesterOf(message);
         if (requester != null) {
-            connection.publish(requester, new Headers().put(NatsHeaders.NO_VALUE, "true"), EMPTY);
+            publishEmpty(connection, requester, new Headers().put(NatsHeaders.NO_VALUE, "true"));
         }
     }
 
@@ -124,8 +129,17 @@ final class Replies {
             Headers headers = new Headers();
             headers.put(NatsHeaders.SERVICE_ERROR, headerText(reply.getDescription()));
             headers.put(NatsHeaders.SERVICE_ERROR_CODE, Integer.toString(reply.getCode()));
-            connection.publish(requester, headers, EMPTY);
+            publishEmpty(connection, requester, headers);
         }
+    }
+
+    private void publishEmpty(Connection connection, String requester, Headers headers) {
+        Headers sent = headers;
+        if (!interceptors.isEmpty()) {
+            sent = interceptors.apply(requester, headers);
+            OutboundMessage.requireFits(connection, requester, sent, EMPTY);
+        }
+        connection.publish(requester, sent, EMPTY);
     }
 
     /** A header's value is one line of printable ASCII. */

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
+import dev.natsbroker.spring.support.InterceptedMessage;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.observation.NatsObservation;
@@ -38,6 +40,7 @@ public final class JdbcOutbox implements Outbox {
     private final SendObservations observations;
     private final RowWriter writer;
     private final Map<Tables, OutboxRows> rows = new ConcurrentHashMap<>();
+    private volatile SendInterceptors interceptors = SendInterceptors.NONE;
 
     /**
      * Creates an outbox for the messages of one connection.
@@ -54,9 +57,20 @@ public final class JdbcOutbox implements Outbox {
         this.observations = observations;
     }
 
+    /**
+     * Sets the interceptors for the messages that have not passed those of a publisher or listener.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void useSendInterceptors(SendInterceptors interceptors) {
+        this.interceptors = interceptors;
+    }
+
     @Override
     public void add(String key, Message message) {
-        Message own = DeferredMessages.of(message.getSubject(), message.getHeaders(), message.getData());
+        Message checked = DeferredMessages.of(message.getSubject(), message.getHeaders(), message.getData());
+        Message own = message instanceof InterceptedMessage ? checked : interceptors.apply(checked);
         Headers headers = Objects.requireNonNull(own.getHeaders());
         observations
                 .of(NatsObservation.PUBLISH, own.getSubject(), null, headers)

@@ -1,5 +1,8 @@
 package dev.natsbroker.spring.reactive;
 
+import java.util.function.Function;
+import java.util.function.Consumer;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.Internals;
 import dev.natsbroker.spring.client.SerialTask;
@@ -58,9 +61,20 @@ final class PublishCalls {
                 context -> Mono.fromFuture(add(ReactorObservations.withDelivery(context), publish))));
     }
 
-    /** The same for a publish to a stream, which the acknowledgement of a listener's message may have to wait for. */
-    <T> Mono<T> toStream(Supplier<CompletableFuture<T>> publish) {
-        return new ListenerPublish<>(inTurn(publish));
+    /** Marks a publish to a stream, which the acknowledgement of a listener's message may have to wait for. */
+    static <T> Mono<T> toStream(Mono<T> publish) {
+        return new ListenerPublish<>(publish);
+    }
+
+    /** Builds and intercepts a message on the subscriber's thread, whose state the thread that makes the calls does not have. */
+    static <S, T> Mono<T> intercepted(Supplier<S> message, Consumer<S> intercept, Function<S, Mono<T>> send) {
+        return Mono.deferContextual(context -> send.apply(SendInterceptors.withScopedValues(
+                context.stream(),
+                () -> ReactorObservations.within(context, () -> {
+                    S spec = message.get();
+                    intercept.accept(spec);
+                    return spec;
+                }))));
     }
 
     private <T> CompletableFuture<T> add(ContextView context, Supplier<CompletableFuture<T>> publish) {

@@ -32,7 +32,7 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
         this(new JetStreamTemplate(connections, converters), connections, converters);
     }
 
-    /** Creates a template that publishes through {@code jetStream}, using its timeout and observations. */
+    /** Creates a template that publishes through {@code jetStream}, using its timeout, observations and send interceptors. */
     public ReactiveJetStreamTemplate(
             JetStreamOperations jetStream, NatsConnectionFactory connections, PayloadConverters converters) {
         this(jetStream, connections, converters, ProcessObservations.NONE);
@@ -70,7 +70,7 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
 
     @Override
     public ReactiveStreamMessageSpec to(String subject, Object... variables) {
-        return new ReactiveStreamMessageSpec(calls, () -> jetStream.to(subject, variables));
+        return new ReactiveStreamMessageSpec(calls, jetStream.hasSendInterceptors(), () -> jetStream.to(subject, variables));
     }
 
     @Override

@@ -88,6 +88,8 @@ public final class ReactiveMessageSpec {
 
     private <T> Mono<T> send(Function<MessageSpec, CompletableFuture<T>> call) {
         Supplier<MessageSpec> complete = message;
-        return template.inTurn(() -> call.apply(complete.get()));
+        return template.hasSendInterceptors()
+                ? PublishCalls.intercepted(complete, MessageSpec::intercept, spec -> template.inTurn(() -> call.apply(spec)))
+                : template.inTurn(() -> call.apply(complete.get()));
     }
 }

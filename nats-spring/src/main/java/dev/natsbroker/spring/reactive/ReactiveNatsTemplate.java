@@ -65,6 +65,9 @@ public final class ReactiveNatsTemplate implements ReactiveNatsOperations {
 
     @Override
     public Mono<Void> publish(String subject, @Nullable Object payload) {
+        if (hasSendInterceptors()) {
+            return literal(subject).payload(payload).publish();
+        }
         return inTurn(() -> {
                     nats.publish(subject, payload);
                     return CompletableFuture.completedFuture(true);
@@ -74,12 +77,22 @@ public final class ReactiveNatsTemplate implements ReactiveNatsOperations {
 
     @Override
     public <T> Mono<T> request(String subject, @Nullable Object payload, Class<T> replyType) {
-        return inTurn(() -> nats.requestAsync(subject, payload, replyType));
+        return hasSendInterceptors()
+                ? literal(subject).payload(payload).request(replyType)
+                : inTurn(() -> nats.requestAsync(subject, payload, replyType));
     }
 
     @Override
     public ReactiveMessageSpec to(String subject, Object... variables) {
         return new ReactiveMessageSpec(this, () -> nats.to(subject, variables));
+    }
+
+    private ReactiveMessageSpec literal(String subject) {
+        return new ReactiveMessageSpec(this, () -> nats.toLiteral(subject));
+    }
+
+    boolean hasSendInterceptors() {
+        return nats.hasSendInterceptors();
     }
 
     <T> Mono<T> inTurn(Supplier<CompletableFuture<T>> send) {

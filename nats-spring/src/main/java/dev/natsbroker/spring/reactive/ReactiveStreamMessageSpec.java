@@ -19,10 +19,12 @@ import reactor.core.publisher.Mono;
  */
 public final class ReactiveStreamMessageSpec {
     private final PublishCalls calls;
+    private final boolean isIntercepted;
     private Supplier<StreamMessageSpec> message;
 
-    ReactiveStreamMessageSpec(PublishCalls calls, Supplier<StreamMessageSpec> message) {
+    ReactiveStreamMessageSpec(PublishCalls calls, boolean isIntercepted, Supplier<StreamMessageSpec> message) {
         this.calls = calls;
+        this.isIntercepted = isIntercepted;
         this.message = message;
     }
 
@@ -119,8 +121,13 @@ public final class ReactiveStreamMessageSpec {
 
     /** Publishes the message; completes when a stream has stored it. If it fails, later messages with its key are still stored. */
     public Mono<PublishAck> publish() {
-        Supplier<StreamMessageSpec> complete = message;
-        return calls.toStream(() ->
+        return PublishCalls.toStream(isIntercepted
+                ? PublishCalls.intercepted(message, StreamMessageSpec::intercept, spec -> inTurn(() -> spec))
+                : inTurn(message));
+    }
+
+    private Mono<PublishAck> inTurn(Supplier<StreamMessageSpec> complete) {
+        return calls.inTurn(() ->
                 complete.get().onFailure(StreamMessageSpec.OnFailure.CONTINUE).publishAsync());
     }
 }

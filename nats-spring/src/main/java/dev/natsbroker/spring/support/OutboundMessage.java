@@ -38,19 +38,29 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
      * @param headers additional headers, which override those of a Spring message; null for none; not modified
      */
     public static OutboundMessage of(@Nullable Object value, @Nullable Headers headers, PayloadConverters converters) {
-        return create(null, value, headers, converters);
+        return create(null, value, given(value, headers), converters);
     }
 
     /** Like {@link #of}, and a value that has an {@linkplain Payload#id id} gets a message id for this subject unless it has one. */
     public static OutboundMessage to(
             String subject, @Nullable Object value, @Nullable Headers headers, PayloadConverters converters) {
-        return create(subject, value, headers, converters);
+        return create(subject, value, given(value, headers), converters);
+    }
+
+    /** Like {@link #to}, with headers that replace the {@linkplain #given given} ones. They may be modified. */
+    public static OutboundMessage intercepted(
+            String subject, @Nullable Object value, Headers headers, PayloadConverters converters) {
+        return create(subject, value, headers.isEmpty() ? null : headers, converters);
+    }
+
+    /** The headers that the caller has set, those of a Spring message included; null for none. Does not convert the value. */
+    public static @Nullable Headers given(@Nullable Object value, @Nullable Headers headers) {
+        Headers own = headers == null ? null : CopiedHeaders.toSend(headers);
+        return value instanceof Message<?> message ? merge(message.getHeaders(), own) : own;
     }
 
     private static OutboundMessage create(
-            @Nullable String subject, @Nullable Object value, @Nullable Headers headers, PayloadConverters converters) {
-        Headers own = headers == null ? null : CopiedHeaders.toSend(headers);
-        Headers given = value instanceof Message<?> message ? merge(message.getHeaders(), own) : own;
+            @Nullable String subject, @Nullable Object value, @Nullable Headers given, PayloadConverters converters) {
         String givenType = MediaTypes.in(given);
         Object content = value instanceof Message<?> message ? message.getPayload() : value;
         Payload payload = converters.write(content, givenType);

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.transaction;
 
+import dev.natsbroker.spring.support.InterceptedMessage;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.NatsException;
 import io.nats.client.Message;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -11,7 +13,7 @@ final class MemoryOutbox implements Outbox {
     private final PublishFailureListener listener;
 
     MemoryOutbox(MessagePort port, PublishFailureListener listener) {
-        this.port = port;
+        this.port = new InterceptedOnce(port);
         this.listener = listener;
     }
 
@@ -51,6 +53,26 @@ final class MemoryOutbox implements Outbox {
             throw e;
         } catch (Exception e) {
             throw new NatsException("Cannot publish to '" + message.getSubject() + "': " + e.getMessage(), e);
+        }
+    }
+
+    /** A port may send through a template, which has the same interceptors as the publisher. */
+    private record InterceptedOnce(MessagePort port) implements MessagePort {
+        @Override
+        public void send(Message message) throws Exception {
+            if (message instanceof InterceptedMessage) {
+                SendInterceptors.skipped().call(() -> {
+                    port.send(message);
+                    return message;
+                });
+            } else {
+                port.send(message);
+            }
+        }
+
+        @Override
+        public void check(Message message) {
+            port.check(message);
         }
     }
 

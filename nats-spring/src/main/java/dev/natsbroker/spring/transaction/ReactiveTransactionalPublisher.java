@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.transaction;
 
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.impl.Headers;
 import java.util.function.Supplier;
@@ -19,6 +20,7 @@ import reactor.core.publisher.Mono;
 public final class ReactiveTransactionalPublisher {
     private final ReactiveOutbox outbox;
     private final PayloadConverters converters;
+    private volatile SendInterceptors interceptors = SendInterceptors.NONE;
 
     /**
      * Creates a publisher.
@@ -29,6 +31,16 @@ public final class ReactiveTransactionalPublisher {
     public ReactiveTransactionalPublisher(ReactiveOutbox outbox, PayloadConverters converters) {
         this.outbox = outbox;
         this.converters = converters;
+    }
+
+    /**
+     * Sets the interceptors, which run for each subscription.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void useSendInterceptors(SendInterceptors interceptors) {
+        this.interceptors = interceptors;
     }
 
     /** Publishes a value to a subject, which orders it unless it is a Spring {@code Message} with a key. */
@@ -53,9 +65,10 @@ public final class ReactiveTransactionalPublisher {
     }
 
     private Mono<Void> add(Supplier<KeyedMessage> message) {
-        return Mono.defer(() -> {
+        return Mono.deferContextual(context -> {
                     KeyedMessage keyed = message.get();
-                    return outbox.add(keyed.key(), keyed.message());
+                    return outbox.add(keyed.key(), interceptors.isEmpty() ? keyed.message()
+                        : SendInterceptors.withScopedValues(context.stream(), () -> interceptors.apply(keyed.message())));
                 })
                 // An onErrorContinue further down would otherwise turn a failed insert into a success.
                 .onErrorStop();

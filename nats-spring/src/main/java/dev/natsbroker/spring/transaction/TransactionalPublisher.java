@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.transaction;
 
+import dev.natsbroker.spring.support.SendInterceptors;
+import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.impl.Headers;
@@ -30,6 +32,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class TransactionalPublisher {
     private final PayloadConverters converters;
     private final Outbox outbox;
+    private volatile SendInterceptors interceptors = SendInterceptors.NONE;
 
     /** Creates a publisher that only logs failures after the commit. */
     public TransactionalPublisher(MessagePort port, PayloadConverters converters) {
@@ -52,6 +55,26 @@ public final class TransactionalPublisher {
     }
 
     /**
+     * Sets the interceptors, which run in the order of the list; none by default. With Spring Boot, an auto-configured publisher has the
+     * application's beans. They run when {@code publish} is called, and a template that sends the message after the commit then skips its own.
+     *
+     * @since 0.11.0
+     */
+    public void setSendInterceptors(List<? extends SendInterceptor> interceptors) {
+        useSendInterceptors(SendInterceptors.of(interceptors));
+    }
+
+    /**
+     * Sets interceptors that may be looked up later.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void useSendInterceptors(SendInterceptors interceptors) {
+        this.interceptors = interceptors;
+    }
+
+    /**
      * Returns a publisher for an application that also has reactive transactions. It refuses a call without a transaction on its thread, because
      * that call may stand in a reactive one, unless an {@code @Async} method makes it.
      *
@@ -59,7 +82,7 @@ public final class TransactionalPublisher {
      */
     @API(status = API.Status.INTERNAL)
     public TransactionalPublisher besideReactiveTransactions() {
-        return new TransactionalPublisher(converters, (key, message) -> {
+        TransactionalPublisher checked = new TransactionalPublisher(converters, (key, message) -> {
             if (!TransactionSynchronizationManager.isActualTransactionActive() && !isInAsyncMethod()) {
                 throw new IllegalTransactionStateException(
                         "Cannot publish to '" + message.getSubject() + "': the thread"
@@ -68,6 +91,8 @@ public final class TransactionalPublisher {
             }
             outbox.add(key, message);
         });
+        checked.interceptors = interceptors;
+        return checked;
     }
 
     /** Such a method has left its caller's transaction, and can be in a reactive one of its own only below an operator or a coroutine. */
@@ -110,6 +135,6 @@ public final class TransactionalPublisher {
     }
 
     private void add(KeyedMessage keyed) {
-        outbox.add(keyed.key(), keyed.message());
+        outbox.add(keyed.key(), interceptors.apply(keyed.message()));
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.call;
 
+import dev.natsbroker.spring.support.InterceptedMessage;
 import dev.natsbroker.spring.listener.ListenerMessageIds;
 import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
 import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;
@@ -12,7 +13,6 @@ import dev.natsbroker.spring.transaction.InboxEntry;
 import dev.natsbroker.spring.transaction.InboxOrigins;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
-import io.nats.client.impl.NatsMessage;
 import io.nats.client.support.NatsJetStreamConstants;
 import java.io.IOException;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class InboxHandlers {
                             ListenerMessageIds.ofResult(source.metaData(), result.target()));
         }
         transaction.publish(
-                keyOf(source, result), new NatsMessage(result.subject(), null, result.headers(), result.payload()));
+                keyOf(source, result), new InterceptedMessage(result.subject(), result.headers(), result.payload()));
     }
 
     /** Results keep the order that their messages have. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.call;
 
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.jetstream.Ack;
@@ -49,6 +50,7 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
     private final PayloadConverters converters;
     private final ListenerObservation observation;
     private volatile ResultPublisher results;
+    private volatile SendInterceptors interceptors = SendInterceptors.NONE;
 
     /**
      * Creates a handler whose results continue the trace of their message.
@@ -96,6 +98,11 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
     /** Sets where to find the advice around each method; call it before the listener starts. */
     public void setAdvice(Function<ListenerMethod, ListenerAdvice> source) {
         allCalls.forEach(call -> call.method.setAdvice(source));
+    }
+
+    /** Sets the interceptors of the results; call it before the listener starts. */
+    public void useSendInterceptors(SendInterceptors interceptors) {
+        this.interceptors = interceptors;
     }
 
     void sendResultsBy(ListenerSettings settings) {
@@ -171,14 +178,15 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
         return all;
     }
 
-    private static List<Result> resultsForTargets(Call call, Message source, OutboundMessage value, int firstNumber) {
+    private List<Result> resultsForTargets(Call call, Message source, OutboundMessage value, int firstNumber) {
         PublishInstructions.removeCopied(value.headers(), source.getHeaders());
         List<Result> all = new ArrayList<>();
         for (SubjectPattern target : call.sendTo) {
             Headers headers = new Headers(value.headers());
             MessageKeys.inherit(source.getHeaders(), headers);
-            all.add(new Result(
-                    firstNumber + all.size(), target.pattern(), call.subjectOf(target, source), headers, value.body()));
+            String subject = call.subjectOf(target, source);
+            Headers sent = interceptors.isEmpty() ? headers : interceptors.apply(subject, headers);
+            all.add(new Result(firstNumber + all.size(), target.pattern(), subject, sent, value.body()));
         }
         return all;
     }
