@@ -10,11 +10,13 @@ import dev.natsbroker.autoconfigure.metrics.NatsObservationAutoConfiguration;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.Subscribe;
+import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsTemplate;
 import dev.natsbroker.spring.exchange.EnableNatsExchanges;
 import dev.natsbroker.spring.exchange.NatsExchange;
 import dev.natsbroker.spring.kv.KeyValueTemplate;
+import dev.natsbroker.spring.listener.ListenerInterceptor;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -49,6 +51,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.aot.ApplicationContextAotGenerator;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.test.tools.CompileWithForkedClassLoader;
 import org.springframework.core.test.tools.TestCompiler;
 import org.springframework.javapoet.ClassName;
@@ -106,6 +109,8 @@ class NatsAotTest {
         assertThat(context.getBean(Quotes.class).of(new Cart(3))).isEqualTo(new Quote(30));
         assertThat(context.getBean("billingNatsTemplate", NatsTemplate.class).request("bills", "", String.class))
                 .isEqualTo("billing");
+        assertThat(context.getBean(NatsTemplate.class).request("intercepted", "", String.class))
+                .isEqualTo("inner");
 
         context.getBean(JetStreamTemplate.class).publish("orders.new", new Cart(5));
         assertThat(context.getBean(Listeners.class).ordered)
@@ -163,7 +168,14 @@ class NatsAotTest {
     }
 
     static class Listeners {
+        static final ScopedValue<String> BOUND = ScopedValue.newInstance();
+
         final CompletableFuture<Cart> ordered = new CompletableFuture<>();
+
+        @Subscribe("intercepted")
+        String intercepted() {
+            return BOUND.get();
+        }
 
         @Subscribe("quotes.of")
         Quote quote(Cart cart) {
@@ -197,6 +209,25 @@ class NatsAotTest {
     })
     @EnableNatsExchanges(clients = Quotes.class)
     static class Application {
+        @Bean
+        @Order(2)
+        ListenerInterceptor inner(NatsTemplate template, NatsListenerContainerFactory factory) {
+            return binding("inner");
+        }
+
+        @Bean
+        @Order(1)
+        ListenerInterceptor outer() {
+            return binding("outer");
+        }
+
+        private static ListenerInterceptor binding(String value) {
+            return call -> {
+                call.bind(Listeners.BOUND, value);
+                call.proceed();
+            };
+        }
+
         @Bean
         Listeners listeners() {
             return new Listeners();

@@ -461,7 +461,7 @@ class BystandersTest {
                         .shutdownTimeout(Wait.BRIEF)
                         .build(),
                 true,
-                new Handlers(each, null, null, null)));
+                new Handlers(each, null, null, null, null)));
     }
 
     /** Starts a relay on many rows of many keys, and returns the meter that shows them. */

@@ -35,6 +35,8 @@ final class NatsTypeExcludeFilter extends StandardAnnotationCustomizableTypeExcl
     private static final Set<Class<?>> EXTENSIONS = Stream.of(
                     PREFIX + "support.converter.PayloadConverter",
                     PREFIX + "listener.NatsListenerErrorHandler",
+                    PREFIX + "listener.ListenerInterceptor",
+                    PREFIX + "listener.method.ListenerArgumentResolver",
                     PREFIX + "listener.jetstream.JetStreamErrorHandler",
                     PREFIX + "config.ListenerAnnotationHandler",
                     PREFIX + "support.SendInterceptor",

@@ -1,14 +1,19 @@
 package dev.natsbroker.test.autoconfigure;
 
 import dev.natsbroker.autoconfigure.client.NatsOptionsCustomizer;
+import dev.natsbroker.spring.listener.ListenerCall;
+import dev.natsbroker.spring.listener.ListenerInterceptor;
 import dev.natsbroker.spring.listener.jetstream.ErrorAction;
 import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
+import dev.natsbroker.spring.listener.method.ListenerArgumentResolver;
 import dev.natsbroker.spring.support.converter.PayloadConverter;
 import io.nats.client.Message;
 import io.nats.client.Options;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.MethodParameter;
 import org.springframework.stereotype.Component;
 
 /** Components that extend the starter. */
@@ -40,6 +45,27 @@ final class Extensions {
         @Override
         public Object read(byte[] payload, Type type) {
             throw new UnsupportedOperationException();
+        }
+    }
+
+    @Component
+    static class Passing implements ListenerInterceptor {
+        @Override
+        public void intercept(ListenerCall call) throws Exception {
+            call.proceed();
+        }
+    }
+
+    @Component
+    static class Locales implements ListenerArgumentResolver {
+        @Override
+        public boolean supportsParameter(MethodParameter parameter) {
+            return parameter.getParameterType() == Locale.class;
+        }
+
+        @Override
+        public Object resolveArgument(MethodParameter parameter, org.springframework.messaging.Message<?> message) {
+            return Locale.ROOT;
         }
     }
 

@@ -50,6 +50,8 @@ public final class AuthCalloutEndpoint implements NatsListenerEndpoint {
         this.bean = bean;
         this.method = method;
         this.issuer = issuer;
+        // The request has no user or tenant yet, so an interceptor that requires one would refuse every login.
+        listener.setKind(null);
         listener.setQueue(DEFAULT_QUEUE);
         listener.setConcurrency(DEFAULT_CONCURRENCY);
         listener.setInterceptsReplies(false); // they are for the server

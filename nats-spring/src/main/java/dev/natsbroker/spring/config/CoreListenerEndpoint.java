@@ -2,6 +2,7 @@ package dev.natsbroker.spring.config;
 
 import dev.natsbroker.spring.listener.CoreListenerContainer;
 import dev.natsbroker.spring.listener.CoreListenerOptions;
+import dev.natsbroker.spring.listener.ListenerCall;
 import dev.natsbroker.spring.listener.ListenerHandler;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
@@ -29,6 +30,7 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
     private String queue = "";
     private List<String> sendTo = List.of();
     private UnaryOperator<ListenerObservation> observationDecorator = UnaryOperator.identity();
+    private ListenerCall.@Nullable Kind kind = ListenerCall.Kind.SUBSCRIPTION;
     private @Nullable Integer concurrency;
     private @Nullable Executor executor;
     private @Nullable Long pendingMessagesMax;
@@ -91,6 +93,16 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
         this.observationDecorator = observationDecorator;
     }
 
+    /**
+     * Sets the kind of call that interceptors see; null if the listener is not intercepted.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public void setKind(ListenerCall.@Nullable Kind kind) {
+        this.kind = kind;
+    }
+
     @Override
     public NatsListenerContainer createContainer(NatsListenerContainerFactory defaults) {
         CoreListenerOptions options = new CoreListenerOptions(
@@ -107,13 +119,15 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
                 orElse(pendingMessagesMax, defaults.getPendingMessagesMax()),
                 orElse(pendingBytesMax, defaults.getPendingBytesMax()),
                 defaults.isIncludeExceptionMessage());
-        return new CoreListenerContainer(
+        CoreListenerContainer container = new CoreListenerContainer(
                 getId(),
                 connection(defaults),
                 options,
                 handler(defaults),
                 defaults.getConverters(),
                 observationDecorator.apply(defaults.getObservation()));
+        container.setInterceptors(kind == null ? null : defaults.interceptors(getId(), kind));
+        return container;
     }
 
     /** @hidden */

@@ -2,6 +2,8 @@ package dev.natsbroker.spring.config;
 
 import dev.natsbroker.spring.config.ListenerOperation.FromStream;
 import dev.natsbroker.spring.core.Sender;
+import dev.natsbroker.spring.listener.ListenerCall;
+import dev.natsbroker.spring.listener.ListenerInterceptors;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.AckMode;
@@ -153,13 +155,15 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         if (beans != null && (AbortedTransactions.arePossible() || isBatch() || inbox != null)) {
             TransactionWatch.connect(beans);
         }
+        ListenerInterceptors interceptors =
+                defaults.interceptors(getId(), isBatch() ? ListenerCall.Kind.BATCH : ListenerCall.Kind.STREAM);
         ListenerAdvice.Listener listener =
-                new ListenerAdvice.Listener(getId(), acknowledges(wanted, how), inbox, beans);
+                new ListenerAdvice.Listener(getId(), acknowledges(wanted, how), interceptors != null, inbox, beans);
         boolean starts = autoStartup(defaults);
         HandlerSelector selector = listenerClass == null ? null : listenerClass.selector(subjects, defaults);
         Handlers handlers = isBatch()
-                ? new Handlers(null, batchHandler(defaults, listener), selector, once)
-                : new Handlers(handler(defaults, how, listener, selector), null, selector, once);
+                ? new Handlers(null, batchHandler(defaults, listener), selector, once, interceptors)
+                : new Handlers(handler(defaults, how, listener, selector), null, selector, once, interceptors);
         var container = new StreamListenerContainer(connection(defaults), wanted, how, starts, handlers);
         container.setDefaultPrefetch(configured.hasDefaultPrefetch());
         container.setStreamDefinitions(jetStream.getStreamDefinitions());

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.config;
 
 import dev.natsbroker.spring.kv.BucketEntry;
 import dev.natsbroker.spring.kv.UndecodableValueException;
+import dev.natsbroker.spring.listener.ListenerCall;
 import dev.natsbroker.spring.listener.ListenerHandler;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.StartupFailurePolicy;
@@ -74,7 +75,10 @@ public final class KeyValueListenerEndpoint extends InvokingListenerEndpoint {
                 retryInterval,
                 autoStartup(defaults),
                 defaults.getShutdownTimeout());
-        return new KeyValueListenerContainer(getId(), connection(defaults), how, handler(defaults), timeout(defaults));
+        KeyValueListenerContainer container =
+                new KeyValueListenerContainer(getId(), connection(defaults), how, handler(defaults), timeout(defaults));
+        container.setInterceptors(defaults.interceptors(getId(), ListenerCall.Kind.BUCKET));
+        return container;
     }
 
     /** @hidden */

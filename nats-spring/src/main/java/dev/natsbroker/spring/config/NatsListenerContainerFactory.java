@@ -2,9 +2,13 @@ package dev.natsbroker.spring.config;
 
 import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
+import dev.natsbroker.spring.listener.ListenerCall;
+import dev.natsbroker.spring.listener.ListenerInterceptor;
+import dev.natsbroker.spring.listener.ListenerInterceptors;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.NatsListenerErrorHandler;
+import dev.natsbroker.spring.listener.method.ListenerArgumentResolver;
 import dev.natsbroker.spring.listener.method.ListenerMethodFactory;
 import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.support.SendInterceptors;
@@ -26,7 +30,8 @@ import org.springframework.validation.Validator;
 
 /**
  * Creates containers for all kinds of listeners and holds the defaults for their endpoints. Configure it before the first listener is created;
- * afterwards it is only read.
+ * afterwards it is only read. If it is a bean, its listeners get the application's {@link ListenerInterceptor} and {@link ListenerArgumentResolver}
+ * beans.
  *
  * @since 0.1.0
  */
@@ -84,7 +89,22 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
      */
     @API(status = API.Status.INTERNAL)
     public ListenerMethodFactory createMethodFactory() {
-        return new ListenerMethodFactory(converters, conversionService, validator, argumentResolvers, beanFactory);
+        List<HandlerMethodArgumentResolver> resolvers = new ArrayList<>(argumentResolvers);
+        resolvers.addAll(beansOf(ListenerArgumentResolver.class));
+        return new ListenerMethodFactory(converters, conversionService, validator, resolvers, beanFactory);
+    }
+
+    /** Null if the application has none. */
+    @Nullable
+    ListenerInterceptors interceptors(String listenerId, ListenerCall.Kind kind) {
+        return ListenerInterceptors.of(listenerId, kind, beansOf(ListenerInterceptor.class));
+    }
+
+    /** Looked up for each listener, and not injected: these beans may depend on this factory, and they also apply to an application's own. */
+    private <T> List<T> beansOf(Class<T> type) {
+        return beanFactory == null
+                ? List.of()
+                : beanFactory.getBeanProvider(type).orderedStream().toList();
     }
 
     @Override
@@ -138,7 +158,7 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
         return jetStream;
     }
 
-    /** Adds argument resolvers that take precedence over the built-in ones. */
+    /** Adds argument resolvers that take precedence over the {@link ListenerArgumentResolver} beans and the built-in ones. */
     public void addArgumentResolvers(List<? extends HandlerMethodArgumentResolver> resolvers) {
         argumentResolvers.addAll(resolvers);
     }

@@ -62,6 +62,11 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
                 new CoreMessageProcessor(this, invoker, options.errorHandler(), replies, observation, counters);
     }
 
+    /** Sets what surrounds each call; call it before the container starts. */
+    public void setInterceptors(@Nullable ListenerInterceptors interceptors) {
+        processor.setInterceptors(interceptors);
+    }
+
     @Override
     public String getKind() {
         return "core";

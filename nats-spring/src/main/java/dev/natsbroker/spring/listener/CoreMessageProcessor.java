@@ -6,6 +6,8 @@ import dev.natsbroker.spring.listener.ListenerObservation.Processing;
 import dev.natsbroker.spring.listener.ListenerObservation.Scope;
 import dev.natsbroker.spring.listener.method.InboundMessage;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.result.BoundValues;
+import dev.natsbroker.spring.result.Results;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -27,6 +29,7 @@ final class CoreMessageProcessor {
     private final Replies replies;
     private final ListenerObservation observation;
     private final ListenerCounters counters;
+    private @Nullable ListenerInterceptors interceptors;
 
     CoreMessageProcessor(
             NatsListenerContainer container,
@@ -42,6 +45,10 @@ final class CoreMessageProcessor {
         this.replies = replies;
         this.observation = observation;
         this.counters = counters;
+    }
+
+    void setInterceptors(@Nullable ListenerInterceptors interceptors) {
+        this.interceptors = interceptors;
     }
 
     /** Processes a message; returns a stage that completes when processing ends, or null if it has already ended. */
@@ -60,6 +67,9 @@ final class CoreMessageProcessor {
         counters.countReceived();
         Processing processing = observation.start(container, pattern.pattern(), message);
         Work work = new Work(connection, new InboundMessage(CopiedHeaders.mark(message), pattern), pattern, processing);
+        if (interceptors != null) {
+            return new InterceptedCall(work).run(interceptors);
+        }
         Object result;
         try (Scope scope = processing.enter()) {
             result = invoker.invoke(work.message);
@@ -68,9 +78,9 @@ final class CoreMessageProcessor {
             return null;
         }
         if (result instanceof CompletionStage<?> stage) {
-            return stage.handle((value, failure) -> endLater(work, value, failure));
+            return stage.handle((value, failure) -> endLater(work, value, failure, null));
         }
-        end(work, result, null);
+        end(work, result, null, null);
         return null;
     }
 
@@ -83,11 +93,13 @@ final class CoreMessageProcessor {
                 reason);
     }
 
-    private @Nullable Object endLater(Work work, @Nullable Object value, @Nullable Throwable failure) {
-        return asHandler.call(() -> end(work, value, failure));
+    private @Nullable Object endLater(
+            Work work, @Nullable Object value, @Nullable Throwable failure, @Nullable BoundValues values) {
+        return asHandler.call(() -> end(work, value, failure, values));
     }
 
-    private @Nullable Object end(Work work, @Nullable Object value, @Nullable Throwable failure) {
+    private @Nullable Object end(
+            Work work, @Nullable Object value, @Nullable Throwable failure, @Nullable BoundValues values) {
         Throwable failed = failure == null ? null : AsyncResults.unwrap(failure);
         if (failed == null) {
             try {
@@ -100,7 +112,7 @@ final class CoreMessageProcessor {
             counters.countProcessed();
             work.processing.stop(null);
         } else {
-            fail(work, failed);
+            fail(work, failed, values, true);
         }
         return null;
     }
@@ -122,8 +134,16 @@ final class CoreMessageProcessor {
         }
     }
 
-    @SuppressWarnings("try") // the scope variable is only used by try-with-resources
     private void fail(Work work, Throwable failure) {
+        fail(work, failure, null, true);
+    }
+
+    /**
+     * @param values what interceptors have bound; null if there are none
+     * @param answers false if the result has already been sent
+     */
+    @SuppressWarnings("try") // the scope variable is only used by try-with-resources
+    private void fail(Work work, Throwable failure, @Nullable BoundValues values, boolean answers) {
         try (Scope scope = work.processing.enter()) {
             Object reply = AsyncResults.adapt(recover(work, failure));
             if (reply instanceof CompletionStage<?> stage) {
@@ -135,9 +155,11 @@ final class CoreMessageProcessor {
                                 failure,
                                 ofHandler);
                     }
-                    answerFailure(work, failure, value);
+                    if (answers) {
+                        (values == null ? asHandler : values.rebound()).run(() -> answerFailure(work, failure, value));
+                    }
                 });
-            } else {
+            } else if (answers) {
                 answerFailure(work, failure, reply);
             }
         } catch (Exception e) {
@@ -190,6 +212,54 @@ final class CoreMessageProcessor {
                     failure.getFailure().getMessage());
         } else {
             log.error("{}", failure.getMessage(), failure);
+        }
+    }
+
+    /** A call whose result, if it is ready, is sent within the interceptors. Owned by the thread of the call until {@link #run} returns. */
+    private final class InterceptedCall {
+        private final Work work;
+        private final BoundValues values = new BoundValues();
+        private @Nullable CompletionStage<?> pending;
+        private boolean hasReplied;
+
+        InterceptedCall(Work work) {
+            this.work = work;
+        }
+
+        @SuppressWarnings("try") // the scope variable is only used by try-with-resources
+        @Nullable
+        CompletionStage<?> run(ListenerInterceptors interceptors) {
+            try (Scope scope = work.processing.enter()) {
+                interceptors.around(work.message.getNativeMessage(), values, this::invokeAndReply);
+            } catch (Throwable e) {
+                Thread.interrupted(); // an interceptor's flag must not end the thread that receives the messages
+                if (pending != null) {
+                    AsyncResults.cancel(pending);
+                }
+                values.rebound().run(() -> fail(work, e, values, !hasReplied));
+                return null;
+            }
+            Thread.interrupted();
+            if (pending != null) {
+                return pending.handle(
+                        (value, failure) -> values.rebound().call(() -> endLater(work, value, failure, values)));
+            }
+            counters.countProcessed();
+            work.processing.stop(null);
+            return null;
+        }
+
+        private void invokeAndReply() throws Exception {
+            Object result = invoker.invoke(work.message);
+            if (result instanceof CompletionStage<?> stage) {
+                if (!AsyncResults.isDone(stage)) {
+                    pending = stage;
+                    return;
+                }
+                result = Results.await(stage.toCompletableFuture());
+            }
+            reply(work, result);
+            hasReplied = result != null || invoker.repliesToNull();
         }
     }
 

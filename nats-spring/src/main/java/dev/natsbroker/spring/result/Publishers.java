@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.result;
 
 import java.lang.reflect.Method;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
@@ -8,9 +9,14 @@ import org.reactivestreams.FlowAdapters;
 import org.reactivestreams.Publisher;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.context.ReactiveSecurityContextHolder;
+import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
+import reactor.util.context.ContextView;
 
 /** Subscribes to the types of reactive libraries. Loads without any of them. */
 final class Publishers {
@@ -21,6 +27,8 @@ final class Publishers {
 
     private static final ClassLoader LOADER = Publishers.class.getClassLoader();
     private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.publisher.Mono", LOADER);
+    private static final boolean SPRING_SECURITY =
+            ClassUtils.isPresent("org.springframework.security.core.context.SecurityContextHolder", LOADER);
     private static final @Nullable Method SUBSCRIBE_TO_UNI = ClassUtils.isPresent(UNI, LOADER)
             ? ClassUtils.getMethodIfAvailable(ClassUtils.resolveClassName(UNI, LOADER), UNI_SUBSCRIBE)
             : null;
@@ -60,11 +68,37 @@ final class Publishers {
         }
 
         static CompletionStage<?> subscribeToMono(Object mono) {
-            return ((Mono<?>) mono).contextCapture().toFuture();
+            Mono<?> source = (Mono<?>) mono;
+            ContextView intercepted = intercepted();
+            return (intercepted == null ? source : source.contextWrite(intercepted))
+                    .contextCapture()
+                    .toFuture();
         }
 
         static Publisher<?> withContext(Publisher<?> publisher) {
-            return Flux.from(publisher).contextCapture();
+            Flux<?> source = Flux.from(publisher);
+            ContextView intercepted = intercepted();
+            return (intercepted == null ? source : source.contextWrite(intercepted)).contextCapture();
+        }
+
+        /** What the listener's interceptors have set, and no accessor captures; null if it has no interceptors. */
+        private static @Nullable ContextView intercepted() {
+            Map<ScopedValue<?>, Object> values = BoundValues.current();
+            if (values == null) {
+                return null;
+            }
+            Context context = Context.of(values);
+            return SPRING_SECURITY ? Security.addTo(context) : context;
+        }
+
+        private static final class Security {
+            static ContextView addTo(Context context) {
+                Authentication user = SecurityContextHolder.getContext().getAuthentication();
+                return user == null
+                        ? context
+                        : context.putAll(ReactiveSecurityContextHolder.withAuthentication(user)
+                                .readOnly());
+            }
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.natsbroker.spring.config.ListenerOperation;
 import dev.natsbroker.spring.config.ListenerOperation.FromService;
 import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.config.NatsListenerEndpoint;
+import dev.natsbroker.spring.listener.ListenerCall;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,6 +114,7 @@ public final class NatsServiceEndpoint implements NatsListenerEndpoint {
         EndpointStatistics statistics =
                 new EndpointStatistics(defaults.getObservation(), defaults.isIncludeExceptionMessage());
         part.listener.setConnection(connection);
+        part.listener.setKind(ListenerCall.Kind.SERVICE);
         part.listener.setObservationDecorator(ignored -> statistics);
         return new ServiceContainer.Member(part.description, statistics, defaults.createContainer(part.listener));
     }

@@ -57,11 +57,13 @@ public final class ListenerAdvice {
      * The listener of a method.
      *
      * @param acknowledges whether its container acknowledges a message when the method has returned
+     * @param isIntercepted whether interceptors surround its calls, and so may select a database
      * @param beans has the transaction managers
      */
     public record Listener(
             String id,
             boolean acknowledges,
+            boolean isIntercepted,
             @Nullable Inbox inbox,
             @Nullable BeanFactory beans) {}
 
@@ -80,7 +82,7 @@ public final class ListenerAdvice {
                     listener.inbox,
                     declared == null ? DeclaredTransaction.ofAnnotations(method, proxy.targetClass()) : declared);
             JoiningInbox joining = listener.inbox.joining();
-            if (joining != null && !proxy.hasOwnAdviceBefore(place)) {
+            if (joining != null && !listener.isIntercepted && !proxy.hasOwnAdviceBefore(place)) {
                 checkRouting(listener.id, joining);
             }
         }
@@ -145,8 +147,8 @@ public final class ListenerAdvice {
     private static void checkRouting(String listenerId, JoiningInbox inbox) {
         String problem =
                 "Listener '" + listenerId + "' has an inbox, which takes its connection before the method runs, so a"
-                        + " tenant that the method selects would write to the default database. Select the tenant, or none, in an"
-                        + " aspect that is ordered before the transaction";
+                        + " tenant that the method selects would write to the default database. Select the tenant, or none, in a"
+                        + " ListenerInterceptor, or in an aspect that is ordered before the transaction";
         if (inbox.hasTenants()) {
             throw new IllegalArgumentException(problem);
         }

@@ -161,7 +161,11 @@ class PackageDependenciesTest {
 
     @Test
     void shouldUseSpringSecurityOnlyForAccessTokensAndItsContext() {
-        onlyIn("org.springframework.security..", "callout.oidc", "client.ThreadContext$Security");
+        onlyIn(
+                "org.springframework.security..",
+                "callout.oidc",
+                "client.ThreadContext$Security",
+                "result.Publishers$Reactor$Security");
         onlyIn("com.nimbusds..", "callout.oidc");
     }
 

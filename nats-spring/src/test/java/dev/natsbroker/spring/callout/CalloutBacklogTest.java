@@ -11,6 +11,8 @@ import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnections;
+import dev.natsbroker.spring.listener.ListenerCall;
+import dev.natsbroker.spring.listener.ListenerInterceptor;
 import dev.natsbroker.spring.listener.ListenerSnapshot;
 import dev.natsbroker.spring.listener.ListenerState;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
@@ -89,6 +91,23 @@ class CalloutBacklogTest {
             factory.setPendingLimits(2, 0);
             return factory;
         }
+    }
+
+    static class Refusing implements ListenerInterceptor {
+        @Override
+        public void intercept(ListenerCall call) {
+            throw new IllegalStateException("no tenant");
+        }
+    }
+
+    @Test
+    void shouldNotBeIntercepted() throws Exception {
+        // when
+        start(Asynchronous.class, Refusing.class);
+        finish();
+
+        // then
+        assertThat(service.asked).containsExactly("first");
     }
 
     /** Returns when the service is busy with a first request. */

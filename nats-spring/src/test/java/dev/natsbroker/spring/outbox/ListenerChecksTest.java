@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.spring.LogCapture;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.ListenerContext;
+import dev.natsbroker.spring.listener.ListenerCall;
+import dev.natsbroker.spring.listener.ListenerInterceptor;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.observation.SendObservations;
@@ -127,6 +129,24 @@ class ListenerChecksTest extends ListenerFixture {
         assertThatThrownBy(() -> start(HasInbox.class)).hasMessageContaining("ordered before the transaction");
         assertThatThrownBy(() -> startWithAdvice(20)).hasMessageContaining("ordered before the transaction");
         try (ListenerContext context = startWithAdvice(0)) {
+            awaitSettled();
+        }
+
+        // then
+        assertThat(effects()).containsExactly("tea");
+    }
+
+    @Test
+    void shouldAllowAnInboxAmongTenantsIfAnInterceptorCanSelectOne() throws Exception {
+        // given
+        database.setTenants(Map::of);
+        publish("tea");
+
+        // when
+        try (ListenerContext context = start(beans -> {
+            beans.registerBean(ListenerInterceptor.class, () -> ListenerCall::proceed);
+            beans.register(Transactions.class, HasInbox.class);
+        })) {
             awaitSettled();
         }
 

@@ -3,6 +3,8 @@ package dev.natsbroker.spring.annotation
 import dev.natsbroker.spring.Wait.await
 import dev.natsbroker.spring.Wait.LIMIT
 import dev.natsbroker.spring.BrokerFixture
+import dev.natsbroker.spring.listener.ListenerCall
+import dev.natsbroker.spring.listener.ListenerInterceptor
 import dev.natsbroker.spring.service.NatsEndpoint
 import dev.natsbroker.spring.service.NatsService
 import io.nats.client.api.KeyValueConfiguration
@@ -15,8 +17,11 @@ import java.util.concurrent.atomic.AtomicBoolean
 import kotlinx.coroutines.CancellationException
 import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.awaitCancellation
+import kotlinx.coroutines.currentCoroutineContext
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.flowOf
+import kotlinx.coroutines.reactor.ReactorContext
+import kotlinx.coroutines.reactor.awaitSingle
 import kotlinx.coroutines.yield
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatThrownBy
@@ -27,6 +32,9 @@ import org.junit.jupiter.api.extension.RegisterExtension
 import org.springframework.messaging.Message
 import org.springframework.messaging.handler.annotation.DestinationVariable
 import org.springframework.messaging.handler.annotation.Header
+import org.springframework.security.authentication.TestingAuthenticationToken
+import org.springframework.security.core.context.ReactiveSecurityContextHolder
+import org.springframework.security.core.context.SecurityContextHolder
 
 /** Listeners that are suspend functions. */
 @Tag("full")
@@ -56,6 +64,30 @@ class SuspendListenerTest {
 
     private fun ask(subject: String, payload: String) =
         nats.client().requestWithTimeout(subject, payload.toByteArray(), LIMIT).get(LIMIT.toSeconds(), TimeUnit.SECONDS)
+
+    class Intercepted : ListenerInterceptor {
+        private val tenant: ScopedValue<String> = ScopedValue.newInstance()
+
+        override fun intercept(call: ListenerCall) {
+            call.bind(tenant, "acme")
+            SecurityContextHolder.getContext().authentication = TestingAuthenticationToken("ann", "")
+            call.proceed()
+        }
+
+        @Subscribe("who")
+        suspend fun who(): String {
+            yield()
+            val user = ReactiveSecurityContextHolder.getContext().awaitSingle().authentication!!.name
+            return "$user of ${currentCoroutineContext()[ReactorContext]!!.context.get<String>(tenant)}"
+        }
+    }
+
+    @Test
+    fun shouldHaveTheValuesOfAnInterceptorInReactorsContext() {
+        ListenerContext.start(nats, Intercepted::class.java).use {
+            assertThat(String(ask("who", "").data)).isEqualTo("ann of acme")
+        }
+    }
 
     class Replying {
         @NatsListener("double.{unit}")

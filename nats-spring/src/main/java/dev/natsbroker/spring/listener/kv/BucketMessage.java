@@ -5,6 +5,8 @@ import dev.natsbroker.spring.kv.BucketEntry;
 import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import io.nats.client.Message;
+import io.nats.client.impl.Headers;
+import io.nats.client.impl.NatsMessage;
 import java.util.Map;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,14 @@ public final class BucketMessage extends ListenerMessage {
     /** The change. */
     public BucketEntry<byte[]> getEntry() {
         return entry;
+    }
+
+    /** The message that the bucket has stored, as far as the entry tells. */
+    Message asStored() {
+        Headers headers = entry.isPut()
+                ? null
+                : new Headers().put("KV-Operation", entry.operation().getHeaderValue());
+        return new NatsMessage("$KV." + entry.bucket() + "." + entry.key(), null, headers, getPayload());
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerExecutionException;
 import dev.natsbroker.spring.listener.ListenerHandler;
+import dev.natsbroker.spring.listener.ListenerInterceptors;
 import dev.natsbroker.spring.listener.ListenerInvoker;
 import dev.natsbroker.spring.listener.ListenerState;
 import dev.natsbroker.spring.listener.jetstream.StartupFailurePolicy;
@@ -52,6 +53,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
     private final KeyValueBucket<byte[]> bucket;
     private final ReentrantLock gate = new ReentrantLock();
     private final Condition opened = gate.newCondition();
+    private @Nullable ListenerInterceptors interceptors;
     private volatile @Nullable Run run;
 
     /** Creates a stopped container. */
@@ -67,6 +69,11 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
         this.invoker = new ListenerInvoker(id, handler, timeout, true);
         this.bucket =
                 new KeyValueTemplate(connectionFactory, new PayloadConverters()).bucket(options.bucket(), byte[].class);
+    }
+
+    /** Sets what surrounds each call; call it before the container starts. */
+    public void setInterceptors(@Nullable ListenerInterceptors interceptors) {
+        this.interceptors = interceptors;
     }
 
     /** The state between one start and stop. */
@@ -233,11 +240,23 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
 
     private void handle(Run running, BucketMessage message) {
         try {
-            SchemaWait.run(() -> invoke(message), () -> !running.isStopped());
+            SchemaWait.run(() -> intercept(message), () -> !running.isStopped());
             counters.countProcessed();
         } catch (Throwable e) { // including errors: the watch must continue
             counters.countFailed();
             report(message, e);
+        }
+    }
+
+    private void intercept(BucketMessage message) throws Exception {
+        if (interceptors == null) {
+            invoke(message);
+            return;
+        }
+        try {
+            interceptors.around(message.asStored(), () -> invoke(message));
+        } finally {
+            Thread.interrupted(); // an interceptor's flag must not end the watch
         }
     }
 

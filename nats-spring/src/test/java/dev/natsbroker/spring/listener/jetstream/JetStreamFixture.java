@@ -203,7 +203,7 @@ final class JetStreamFixture implements AfterEachCallback {
             ListenerSettings.Builder settings,
             JetStreamMessageHandler handler) {
         return stopLater(new StreamListenerContainer(
-                factory, consumer.build(), settings.build(), true, new Handlers(handler, null, null, null)));
+                factory, consumer.build(), settings.build(), true, new Handlers(handler, null, null, null, null)));
     }
 
     StreamListenerContainer startBatch(
@@ -213,7 +213,7 @@ final class JetStreamFixture implements AfterEachCallback {
                 consumer.build(),
                 settings.build(),
                 true,
-                new Handlers(null, handler, null, null)));
+                new Handlers(null, handler, null, null, null)));
         container.start();
         return container;
     }

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.call;
 
+import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
+import dev.natsbroker.spring.listener.ListenerInterceptors;
 import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
@@ -43,6 +45,7 @@ public final class CallChain {
 
         // From the inside out. The handler's link includes the inbox and the method's own transaction.
         Link link = handlers.link();
+        link = handlers.interceptors() == null ? link : intercepted(link, handlers.interceptors());
         link = Interrupts.around(link);
         link = waitingForSchema(link);
         link = checkingTransactions(link);
@@ -119,6 +122,19 @@ public final class CallChain {
             aborted.beginCall();
             next.call(delivery);
         }
+    }
+
+    private static Link intercepted(Link next, ListenerInterceptors interceptors) {
+        return deliveries -> {
+            switch (deliveries) {
+                case Delivery one -> interceptors.around(one.message(), () -> next.call(one));
+                case Batch batch -> interceptors.aroundBatch(
+                        batch.messages(),
+                        () -> next.call(batch),
+                        e -> e instanceof BatchFailureException || e instanceof RepeatedMessagesException,
+                        e -> e instanceof BatchFailureException own ? BatchFailureException.beforeHandling(own.getFailures()) : e);
+            }
+        };
     }
 
     private Link waitingForSchema(Link next) {

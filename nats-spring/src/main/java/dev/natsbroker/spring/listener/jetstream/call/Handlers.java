@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.call;
 
+import dev.natsbroker.spring.listener.ListenerInterceptors;
 import dev.natsbroker.spring.listener.jetstream.JetStreamBatchHandler;
 import dev.natsbroker.spring.listener.jetstream.JetStreamMessageHandler;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
@@ -15,7 +16,8 @@ public record Handlers(
         @Nullable JetStreamMessageHandler single,
         @Nullable JetStreamBatchHandler batch,
         @Nullable HandlerSelector selector,
-        @Nullable InboxHandlers inbox) {
+        @Nullable InboxHandlers inbox,
+        @Nullable ListenerInterceptors interceptors) {
 
     /** Called by the container, which knows the connection's domain, before its first start. */
     public void sendResultsBy(ListenerSettings settings) {
