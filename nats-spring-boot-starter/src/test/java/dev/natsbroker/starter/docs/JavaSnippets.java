@@ -47,7 +47,7 @@ final class JavaSnippets {
     }
 
     private JavacTask task(DiagnosticCollector<JavaFileObject> said, List<Source> sources) {
-        List<String> options = List.of("--release", "17", "-proc:none", "-d", classes.toString());
+        List<String> options = List.of("--release", "25", "-proc:none", "-d", classes.toString());
         return (JavacTask) compiler.getTask(null, files, said, options, null, sources);
     }
 

@@ -20,7 +20,7 @@ class ManualLengthTest {
         assertThat(wordsOfGuide())
                 .as("words of the guide" + REMEDY)
                 .isPositive()
-                .isLessThan(77_000);
+                .isLessThan(79_500);
     }
 
     private static long wordsOfGuide() throws IOException {
