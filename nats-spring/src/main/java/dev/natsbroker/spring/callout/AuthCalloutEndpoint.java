@@ -51,10 +51,10 @@ public final class AuthCalloutEndpoint implements NatsListenerEndpoint {
         this.method = method;
         this.issuer = issuer;
         // The request has no user or tenant yet, so an interceptor that requires one would refuse every login.
+        // The reply is for the server.
         listener.setKind(null);
         listener.setQueue(DEFAULT_QUEUE);
         listener.setConcurrency(DEFAULT_CONCURRENCY);
-        listener.setInterceptsReplies(false); // they are for the server
     }
 
     @Override

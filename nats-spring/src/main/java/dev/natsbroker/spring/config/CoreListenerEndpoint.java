@@ -35,7 +35,6 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
     private @Nullable Executor executor;
     private @Nullable Long pendingMessagesMax;
     private @Nullable Long pendingBytesMax;
-    private boolean interceptsReplies = true;
 
     /**
      * Creates an endpoint with the given id and subjects, which may contain wildcards and placeholders.
@@ -78,23 +77,13 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
         this.pendingBytesMax = pendingBytesMax;
     }
 
-    /**
-     * Sets whether replies pass the application's send interceptors; true by default.
-     *
-     * @hidden
-     */
-    @API(status = API.Status.INTERNAL)
-    public void setInterceptsReplies(boolean interceptsReplies) {
-        this.interceptsReplies = interceptsReplies;
-    }
-
     /** Sets a decorator for the observation of message processing. */
     public void setObservationDecorator(UnaryOperator<ListenerObservation> observationDecorator) {
         this.observationDecorator = observationDecorator;
     }
 
     /**
-     * Sets the kind of call that interceptors see; null if the listener is not intercepted.
+     * Sets the kind of call that interceptors see; null if neither the listener nor its replies are intercepted.
      *
      * @hidden
      */
@@ -109,7 +98,7 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
                 subjects,
                 queueOr(defaults.getQueue()),
                 sendTo.stream().map(SubjectPattern::parse).toList(),
-                interceptsReplies ? defaults.sendInterceptors() : SendInterceptors.NONE,
+                kind == null ? SendInterceptors.NONE : defaults.sendInterceptors(),
                 orElse(concurrency, defaults.getConcurrency()),
                 executor == null ? defaults.getExecutor() : executor,
                 timeout(defaults),
