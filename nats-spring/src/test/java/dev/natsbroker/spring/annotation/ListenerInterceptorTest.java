@@ -16,6 +16,7 @@ import dev.natsbroker.spring.listener.NatsListenerErrorHandler;
 import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
 import dev.natsbroker.spring.service.NatsEndpoint;
 import dev.natsbroker.spring.service.NatsService;
+import dev.natsbroker.spring.support.SendInterceptor;
 import io.micrometer.context.ContextRegistry;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.KeyValue;
@@ -46,6 +47,7 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.Order;
+import org.springframework.messaging.handler.annotation.SendTo;
 import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.authorization.method.AuthorizationManagerBeforeReactiveMethodInterceptor;
@@ -376,6 +378,37 @@ class ListenerInterceptorTest {
         assertThat(textOf(replies.nextMessage(LIMIT))).isEmpty();
         assertThat(replies.nextMessage(LIMIT).getSubject()).isEqualTo("replies.marker");
         assertThat(deadLettersWhenSettled()).containsExactly("tea");
+    }
+
+    static class Ready {
+        @Subscribe("ask")
+        @JetStreamListener(stream = "IN", consumer = "c")
+        @SendTo("dead.result")
+        Mono<String> on() {
+            return Mono.just("ready");
+        }
+    }
+
+    @Test
+    void shouldSendAResultThatIsReadyWithinTheInterceptor() throws Exception {
+        // given
+        ListenerInterceptor interceptor = call -> {
+            LOCAL.set(call.getKind().name());
+            try {
+                call.proceed();
+            } finally {
+                LOCAL.remove();
+            }
+        };
+        SendInterceptor noting = (_, _) -> seen.add(LOCAL.get());
+        start(Ready.class, interceptor, beans -> beans.registerBean(SendInterceptor.class, () -> noting));
+
+        // when
+        ask("ask", "");
+        publish("tea");
+
+        // then
+        await().untilAsserted(() -> assertThat(seen.all()).containsExactly("SUBSCRIPTION", "STREAM"));
     }
 
     static class Later {
