@@ -1,7 +1,5 @@
 package dev.natsbroker.autoconfigure.client;
 
-import dev.natsbroker.spring.support.SendInterceptors;
-import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.autoconfigure.client.NatsProperties.AfterCommitTarget;
 import dev.natsbroker.autoconfigure.client.OutboxProperties.InitializeSchema;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -16,6 +14,8 @@ import dev.natsbroker.spring.outbox.OutboxTenants;
 import dev.natsbroker.spring.outbox.RelaySettings;
 import dev.natsbroker.spring.outbox.TableNames;
 import dev.natsbroker.spring.outbox.TraceScope;
+import dev.natsbroker.spring.support.SendInterceptor;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.transaction.Inbox;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Objects;

@@ -1,7 +1,5 @@
 package dev.natsbroker.autoconfigure.client;
 
-import dev.natsbroker.spring.support.SendInterceptors;
-import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -9,6 +7,8 @@ import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.spring.core.NatsTemplate;
 import dev.natsbroker.spring.core.ReplyThreads;
 import dev.natsbroker.spring.observation.SendObservationConvention;
+import dev.natsbroker.spring.support.SendInterceptor;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.support.converter.PayloadFormats;
 import io.micrometer.observation.ObservationRegistry;

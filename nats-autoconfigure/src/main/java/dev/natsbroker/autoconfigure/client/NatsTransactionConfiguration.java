@@ -1,11 +1,11 @@
 package dev.natsbroker.autoconfigure.client;
 
-import dev.natsbroker.spring.support.SendInterceptors;
-import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.autoconfigure.client.NatsProperties.AfterCommitTarget;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsOperations;
+import dev.natsbroker.spring.support.SendInterceptor;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.transaction.MessagePort;
 import dev.natsbroker.spring.transaction.Outbox;

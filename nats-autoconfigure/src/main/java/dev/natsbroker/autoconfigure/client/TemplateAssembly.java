@@ -1,6 +1,5 @@
 package dev.natsbroker.autoconfigure.client;
 
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsTemplate;
@@ -9,6 +8,7 @@ import dev.natsbroker.spring.observation.ProcessObservationConvention;
 import dev.natsbroker.spring.observation.ProcessObservations;
 import dev.natsbroker.spring.observation.SendObservationConvention;
 import dev.natsbroker.spring.observation.SendObservations;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;

@@ -5,7 +5,6 @@ import static dev.natsbroker.spring.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.core.ConnectionSettings;
@@ -40,6 +39,7 @@ import dev.natsbroker.spring.reactive.ReactiveKeyValueTemplate;
 import dev.natsbroker.spring.reactive.ReactiveNatsTemplate;
 import dev.natsbroker.spring.reactive.ReactiveObjectBucket;
 import dev.natsbroker.spring.reactive.ReactiveObjectStoreTemplate;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.transaction.TransactionalPublisher;

@@ -4,7 +4,6 @@ import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_COMMIT_HD
 import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_ID_HDR;
 import static io.nats.client.support.NatsJetStreamConstants.NATS_BATCH_SEQUENCE_HDR;
 
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.client.StreamMessage;
 import dev.natsbroker.spring.client.Timeouts;
 import dev.natsbroker.spring.client.producer.KeyPolicy;
@@ -12,6 +11,7 @@ import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.client.producer.PublishOutcome;
 import dev.natsbroker.spring.partition.PartitionedMessage;
 import dev.natsbroker.spring.support.OutboundMessage;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.NUID;
 import io.nats.client.api.PublishAck;
@@ -38,7 +38,11 @@ final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.
     private boolean committed;
 
     DefaultAtomicBatch(
-            NatsConnectionFactory connectionFactory, PayloadConverters converters, SendInterceptors interceptors, Duration timeout, KeyPolicy keys) {
+            NatsConnectionFactory connectionFactory,
+            PayloadConverters converters,
+            SendInterceptors interceptors,
+            Duration timeout,
+            KeyPolicy keys) {
         this.connectionFactory = connectionFactory;
         this.converters = converters;
         this.interceptors = interceptors;

@@ -1,12 +1,12 @@
 package dev.natsbroker.spring.core;
 
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.StreamReceipts;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.OutboundMessage;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.SubjectTemplate;
 import dev.natsbroker.spring.support.converter.OptionalReplies;
 import dev.natsbroker.spring.support.converter.PayloadConverters;

@@ -10,10 +10,10 @@ import static io.nats.client.support.NatsJetStreamConstants.MSG_TTL_HDR;
 import static io.nats.client.support.NatsJetStreamConstants.NATS_SCHEDULE_HDR;
 import static io.nats.client.support.NatsJetStreamConstants.NATS_SCHEDULE_TARGET_HDR;
 
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.CopiedHeaders;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.SubjectTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.api.PublishAck;
@@ -47,7 +47,12 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
         CompletableFuture<PublishAck> sendAsync(DefaultStreamMessageSpec message);
     }
 
-    DefaultStreamMessageSpec(Sender sender, PayloadConverters converters, SendInterceptors interceptors, String subject, @Nullable String template) {
+    DefaultStreamMessageSpec(
+            Sender sender,
+            PayloadConverters converters,
+            SendInterceptors interceptors,
+            String subject,
+            @Nullable String template) {
         this.sender = sender;
         this.converters = converters;
         this.interceptors = interceptors;
@@ -86,7 +91,8 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
 
     OutboundMessage message() {
         OutboundMessage message = interceptors.isEmpty()
-                ? OutboundMessage.to(subject, payload, headers == null || headers.isEmpty() ? null : headers, converters)
+                ? OutboundMessage.to(
+                        subject, payload, headers == null || headers.isEmpty() ? null : headers, converters)
                 : OutboundMessage.intercepted(subject, payload, interceptedHeaders(), converters);
         Headers all = message.headers();
         if (pausesKey() && (all == null || !all.containsKey(MessageKeys.WIRE_HEADER))) {

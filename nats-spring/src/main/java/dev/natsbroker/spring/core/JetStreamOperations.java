@@ -1,11 +1,11 @@
 package dev.natsbroker.spring.core;
 
-import org.apiguardian.api.API;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,13 +1,12 @@
 package dev.natsbroker.spring.core;
 
-import org.apiguardian.api.API;
-import dev.natsbroker.spring.support.SendInterceptors;
-import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.client.pull.ConsumerFetch;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.partition.Partitioning;
+import dev.natsbroker.spring.support.SendInterceptor;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.SubjectTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.BaseConsumeOptions;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package dev.natsbroker.spring.core;
 
-import org.apiguardian.api.API;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.converter.DeclaredValue;
 import io.nats.client.Message;
@@ -8,6 +7,7 @@ import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 

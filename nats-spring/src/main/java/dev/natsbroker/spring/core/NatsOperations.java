@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.core;
 
-import org.apiguardian.api.API;
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**

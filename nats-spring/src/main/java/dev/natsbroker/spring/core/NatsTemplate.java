@@ -1,18 +1,18 @@
 package dev.natsbroker.spring.core;
 
-import java.util.List;
-import org.apiguardian.api.API;
-import dev.natsbroker.spring.support.SendInterceptors;
-import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.JetStreamApi;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.OutboundMessage;
+import dev.natsbroker.spring.support.SendInterceptor;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.SubjectTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,7 +126,14 @@ public class NatsTemplate implements NatsOperations {
 
     private MessageSpec spec(String subject, @Nullable String template) {
         return new DefaultMessageSpec(
-                connectionFactory, converters, observations, interceptors, continuations, subject, template, requestTimeout);
+                connectionFactory,
+                converters,
+                observations,
+                interceptors,
+                continuations,
+                subject,
+                template,
+                requestTimeout);
     }
 
     @Override

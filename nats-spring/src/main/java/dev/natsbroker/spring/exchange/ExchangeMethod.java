@@ -1,6 +1,5 @@
 package dev.natsbroker.spring.exchange;
 
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.core.MessageSpec;
 import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.spring.listener.method.GenericTypes;
@@ -10,6 +9,7 @@ import dev.natsbroker.spring.listener.method.ReactiveTypes;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.listener.method.SuspendFunctions;
 import dev.natsbroker.spring.reactive.ReactorObservations;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.OptionalReplies;
 import dev.natsbroker.spring.support.converter.ValueClass;
 import java.lang.reflect.Method;
@@ -276,7 +276,8 @@ final class ExchangeMethod {
 
         static Mono<?> mono(NatsOperations nats, Supplier<CompletableFuture<?>> request) {
             return nats.hasSendInterceptors()
-                    ? Mono.deferContextual(context -> ReactorObservations.<Object>future(() -> SendInterceptors.withScopedValues(context.stream(), request)))
+                    ? Mono.deferContextual(context -> ReactorObservations.<Object>future(
+                            () -> SendInterceptors.withScopedValues(context.stream(), request)))
                     : ReactorObservations.future(request);
         }
     }

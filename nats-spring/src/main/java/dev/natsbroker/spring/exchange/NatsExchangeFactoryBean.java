@@ -1,11 +1,11 @@
 package dev.natsbroker.spring.exchange;
 
-import dev.natsbroker.spring.support.SendInterceptors;
-import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.spring.core.NatsTemplate;
+import dev.natsbroker.spring.support.SendInterceptor;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.listener;
 
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.support.SendInterceptors;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;

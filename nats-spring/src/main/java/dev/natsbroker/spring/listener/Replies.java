@@ -1,6 +1,5 @@
 package dev.natsbroker.spring.listener;
 
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.core.NatsHeaders;
@@ -10,6 +9,7 @@ import dev.natsbroker.spring.result.ResultMessages;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Connection;
 import io.nats.client.Message;

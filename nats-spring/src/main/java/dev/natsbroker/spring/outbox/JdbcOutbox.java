@@ -1,13 +1,13 @@
 package dev.natsbroker.spring.outbox;
 
-import dev.natsbroker.spring.support.InterceptedMessage;
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.InterceptedMessage;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.outbox.table.NewRow;
 import dev.natsbroker.spring.outbox.table.Tables;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.transaction.DeferredMessages;
 import dev.natsbroker.spring.transaction.MessageLimits;
 import dev.natsbroker.spring.transaction.Outbox;
@@ -70,7 +70,7 @@ public final class JdbcOutbox implements Outbox {
     @Override
     public void add(String key, Message message) {
         Message checked = DeferredMessages.of(message.getSubject(), message.getHeaders(), message.getData());
-        Message own = message instanceof InterceptedMessage ? checked : interceptors.apply(checked);
+        Message own = message instanceof InterceptedMessage ? checked : InterceptedMessage.of(checked, interceptors);
         Headers headers = Objects.requireNonNull(own.getHeaders());
         observations
                 .of(NatsObservation.PUBLISH, own.getSubject(), null, headers)

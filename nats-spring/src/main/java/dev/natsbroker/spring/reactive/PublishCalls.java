@@ -1,8 +1,5 @@
 package dev.natsbroker.spring.reactive;
 
-import java.util.function.Function;
-import java.util.function.Consumer;
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.Internals;
 import dev.natsbroker.spring.client.SerialTask;
@@ -10,12 +7,15 @@ import dev.natsbroker.spring.core.CallPublishes;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.support.ObservedFuture;
+import dev.natsbroker.spring.support.SendInterceptors;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

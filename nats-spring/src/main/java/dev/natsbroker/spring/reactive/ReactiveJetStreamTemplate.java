@@ -70,7 +70,8 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
 
     @Override
     public ReactiveStreamMessageSpec to(String subject, Object... variables) {
-        return new ReactiveStreamMessageSpec(calls, jetStream.hasSendInterceptors(), () -> jetStream.to(subject, variables));
+        return new ReactiveStreamMessageSpec(
+                calls, jetStream.hasSendInterceptors(), () -> jetStream.to(subject, variables));
     }
 
     @Override

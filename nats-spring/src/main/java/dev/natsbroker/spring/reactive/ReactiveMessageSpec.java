@@ -89,7 +89,8 @@ public final class ReactiveMessageSpec {
     private <T> Mono<T> send(Function<MessageSpec, CompletableFuture<T>> call) {
         Supplier<MessageSpec> complete = message;
         return template.hasSendInterceptors()
-                ? PublishCalls.intercepted(complete, MessageSpec::intercept, spec -> template.inTurn(() -> call.apply(spec)))
+                ? PublishCalls.intercepted(
+                        complete, MessageSpec::intercept, spec -> template.inTurn(() -> call.apply(spec)))
                 : template.inTurn(() -> call.apply(complete.get()));
     }
 }

@@ -121,9 +121,10 @@ public final class ReactiveStreamMessageSpec {
 
     /** Publishes the message; completes when a stream has stored it. If it fails, later messages with its key are still stored. */
     public Mono<PublishAck> publish() {
-        return PublishCalls.toStream(isIntercepted
-                ? PublishCalls.intercepted(message, StreamMessageSpec::intercept, spec -> inTurn(() -> spec))
-                : inTurn(message));
+        return PublishCalls.toStream(
+                isIntercepted
+                        ? PublishCalls.intercepted(message, StreamMessageSpec::intercept, spec -> inTurn(() -> spec))
+                        : inTurn(message));
     }
 
     private Mono<PublishAck> inTurn(Supplier<StreamMessageSpec> complete) {

@@ -2,7 +2,6 @@ package dev.natsbroker.spring.support;
 
 import static io.nats.client.support.NatsJetStreamConstants.MSG_ID_HDR;
 
-import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import java.util.List;
 import java.util.Map;
@@ -76,14 +75,6 @@ public final class SendInterceptors {
         return own;
     }
 
-    /** Returns the message to keep for later, which no interceptor sees again. */
-    public Message apply(Message message) {
-        return isEmpty()
-                ? message
-                : new InterceptedMessage(
-                        message.getSubject(), apply(message.getSubject(), message.getHeaders()), message.getData());
-    }
-
     private static void requireUnchanged(
             SendInterceptor interceptor, String subject, @Nullable Headers given, Headers own) {
         for (String name : FIXED) {
@@ -95,7 +86,7 @@ public final class SendInterceptors {
         }
     }
 
-    /** Within this carrier, templates do not call their interceptors. It is for passing on an {@link InterceptedMessage}. */
+    /** Within this carrier, templates do not call their interceptors. It is for passing on a message that has passed them. */
     public static ScopedValue.Carrier skipped() {
         return ScopedValue.where(HAVE_RUN, true);
     }

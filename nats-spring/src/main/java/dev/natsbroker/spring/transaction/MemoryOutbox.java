@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.transaction;
 
-import dev.natsbroker.spring.support.InterceptedMessage;
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.InterceptedMessage;
+import dev.natsbroker.spring.support.SendInterceptors;
 import io.nats.client.Message;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;

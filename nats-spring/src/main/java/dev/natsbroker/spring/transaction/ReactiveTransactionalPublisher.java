@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.transaction;
 
+import dev.natsbroker.spring.client.InterceptedMessage;
 import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.impl.Headers;
@@ -67,8 +68,13 @@ public final class ReactiveTransactionalPublisher {
     private Mono<Void> add(Supplier<KeyedMessage> message) {
         return Mono.deferContextual(context -> {
                     KeyedMessage keyed = message.get();
-                    return outbox.add(keyed.key(), interceptors.isEmpty() ? keyed.message()
-                        : SendInterceptors.withScopedValues(context.stream(), () -> interceptors.apply(keyed.message())));
+                    return outbox.add(
+                            keyed.key(),
+                            interceptors.isEmpty()
+                                    ? keyed.message()
+                                    : SendInterceptors.withScopedValues(
+                                            context.stream(),
+                                            () -> InterceptedMessage.of(keyed.message(), interceptors)));
                 })
                 // An onErrorContinue further down would otherwise turn a failed insert into a success.
                 .onErrorStop();

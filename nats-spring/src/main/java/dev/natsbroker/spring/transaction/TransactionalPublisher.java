@@ -1,8 +1,9 @@
 package dev.natsbroker.spring.transaction;
 
-import dev.natsbroker.spring.support.SendInterceptors;
-import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.client.InterceptedMessage;
+import dev.natsbroker.spring.support.SendInterceptor;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.impl.Headers;
 import java.util.List;
@@ -135,6 +136,6 @@ public final class TransactionalPublisher {
     }
 
     private void add(KeyedMessage keyed) {
-        outbox.add(keyed.key(), interceptors.apply(keyed.message()));
+        outbox.add(keyed.key(), InterceptedMessage.of(keyed.message(), interceptors));
     }
 }

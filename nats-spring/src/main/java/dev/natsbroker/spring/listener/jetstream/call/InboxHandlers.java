@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream.call;
 
-import dev.natsbroker.spring.support.InterceptedMessage;
+import dev.natsbroker.spring.client.InterceptedMessage;
 import dev.natsbroker.spring.listener.ListenerMessageIds;
 import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
 import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;

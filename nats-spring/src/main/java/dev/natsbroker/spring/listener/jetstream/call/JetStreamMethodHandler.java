@@ -1,6 +1,5 @@
 package dev.natsbroker.spring.listener.jetstream.call;
 
-import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.jetstream.Ack;
@@ -18,6 +17,7 @@ import dev.natsbroker.spring.result.ResultType;
 import dev.natsbroker.spring.support.MessageKeys;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
+import dev.natsbroker.spring.support.SendInterceptors;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.transaction.InboxEntry;
 import dev.natsbroker.spring.transaction.ListenerAdvice;
