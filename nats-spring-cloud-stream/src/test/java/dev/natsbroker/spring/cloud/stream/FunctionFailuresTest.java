@@ -8,6 +8,7 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.jetstream.Ack;
+import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsAssertions;
 import dev.natsbroker.test.PublishedMessage;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.Health;
@@ -60,6 +62,13 @@ class FunctionFailuresTest {
     @EnableAutoConfiguration
     static class Application {
         final List<String> handled = new CopyOnWriteArrayList<>();
+        final List<String> intercepted = new CopyOnWriteArrayList<>();
+
+        @Bean
+        @ConditionalOnProperty("intercepted")
+        SendInterceptor interceptor() {
+            return (subject, headers) -> intercepted.add(subject);
+        }
 
         @Bean
         Function<String, String> plain() {
@@ -226,6 +235,23 @@ class FunctionFailuresTest {
 
         await().until(() -> consumer().getAckFloor().getStreamSequence() == 2);
         assertThat(streams.getMessage(out, 2).getData()).asString().isEqualTo("milk");
+    }
+
+    @Test
+    void shouldInterceptAResultOnceWhileItsOutputIsUnavailable(NatsAssertions nats) throws Exception {
+        start("reactive", "intercepted=true");
+        streams.updateStream(
+                StreamConfiguration.builder(streams.getStreamInfo(out).getConfiguration())
+                        .maxMessages(1)
+                        .discardPolicy(DiscardPolicy.New)
+                        .build());
+
+        publish("tea", "milk");
+        await().until(() -> nats.published(out).messages().size() > 2);
+        streams.purgeStream(out);
+
+        await().until(() -> consumer().getAckFloor().getStreamSequence() == 2);
+        assertThat(context.getBean(Application.class).intercepted).containsExactly(out, out);
     }
 
     @ParameterizedTest

@@ -6,12 +6,15 @@ import static io.micrometer.observation.tck.TestObservationRegistryAssert.assert
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.Wait;
+import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsAssertions;
 import io.micrometer.observation.tck.TestObservationRegistry;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -35,6 +38,8 @@ import org.springframework.test.context.ContextConfiguration;
             "spring.cloud.stream.bindings.relay-in-0.group=relay",
             "spring.cloud.stream.bindings.relay-out-0.destination=to.west",
             "spring.cloud.stream.bindings.relay-out-0.binder=west",
+            "spring.cloud.stream.nats.bindings.core.producer.core=true",
+            "spring.cloud.stream.nats.bindings.async.producer.async=true",
             "logging.level.root=warn"
         })
 @ContextConfiguration(initializers = Wait.Timeouts.class)
@@ -46,6 +51,11 @@ class SeveralBindersTest {
         @Bean
         TestObservationRegistry observations() {
             return TestObservationRegistry.create();
+        }
+
+        @Bean
+        SendInterceptor origin() {
+            return (subject, headers) -> headers.add("Origin", subject);
         }
 
         @Bean
@@ -65,6 +75,23 @@ class SeveralBindersTest {
         await().untilAsserted(() -> nats.published("to.west").payloads().contains("hello!"));
         assertThat(nats.published("to.west").messages())
                 .allSatisfy(message -> assertThat(message.client()).isEqualTo("west"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stored", "async", "core"})
+    void shouldRunTheApplicationsSendInterceptors(
+            String output, @Autowired StreamBridge bridge, @Autowired NatsAssertions nats) {
+        // when
+        bridge.send(output, "hello");
+
+        // then
+        assertThat(nats.published(output)
+                        .awaitCount(1, LIMIT)
+                        .messages()
+                        .getFirst()
+                        .headers()
+                        .get("Origin"))
+                .containsExactly(output);
     }
 
     @Test

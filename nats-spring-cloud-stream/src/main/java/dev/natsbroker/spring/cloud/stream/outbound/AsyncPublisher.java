@@ -18,7 +18,7 @@ import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageDeliveryException;
 
 /** Publishes to a stream without waiting for the acknowledgement; failures go to the error channel. Thread-safe. */
-final class AsyncPublisher implements Publisher {
+final class AsyncPublisher implements Publisher<StreamMessageSpec> {
     private static final Logger log = OneLineLogger.of(AsyncPublisher.class);
 
     private final JetStreamOperations jetStream;
@@ -38,21 +38,27 @@ final class AsyncPublisher implements Publisher {
     }
 
     @Override
-    public void publish(String subject, Headers headers, Message<?> message) {
-        unconfirmed.track(() -> send(subject, headers, message)).whenComplete((ack, failure) -> {
+    public StreamMessageSpec prepare(String subject, Headers headers, Message<?> message) {
+        StreamMessageSpec spec = jetStream
+                .to(subject)
+                .payload(message.getPayload())
+                .headers(headers)
+                .onFailure(StreamMessageSpec.OnFailure.CONTINUE);
+        spec.intercept();
+        return spec;
+    }
+
+    @Override
+    public void publish(StreamMessageSpec prepared, String subject, Message<?> message) {
+        unconfirmed.track(() -> send(prepared)).whenComplete((ack, failure) -> {
             if (failure != null) {
                 report(subject, message, failure);
             }
         });
     }
 
-    private CompletableFuture<?> send(String subject, Headers headers, Message<?> message) {
-        CompletableFuture<?> stored = jetStream
-                .to(subject)
-                .payload(message.getPayload())
-                .headers(headers)
-                .onFailure(StreamMessageSpec.OnFailure.CONTINUE)
-                .publishAsync();
+    private CompletableFuture<?> send(StreamMessageSpec prepared) {
+        CompletableFuture<?> stored = prepared.publishAsync();
         if (errors == null) {
             ObservedFuture.leaveFailureToListener(stored);
         }

@@ -30,7 +30,7 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
     private final OutboundSubject subject;
     private final PartitionKey partitionKey;
     private final boolean mapsHeaders;
-    private final Publisher publisher;
+    private final Publisher<?> publisher;
     private final boolean isReactive;
     private final Supplier<NatsScheduler> scheduler;
     private final HeaderMapper headers = new HeaderMapper();
@@ -41,7 +41,7 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
             OutboundSubject subject,
             PartitionKey partitionKey,
             boolean mapsHeaders,
-            Publisher publisher,
+            Publisher<?> publisher,
             boolean isReactive,
             Supplier<NatsScheduler> scheduler) {
         this.scheduler = scheduler;
@@ -71,9 +71,17 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
             throw new NatsException(
                     "Message to '" + to + "' is not sent: its function was interrupted, so it may not have finished");
         }
+        publish(publisher, to, message);
+    }
+
+    private <S> void publish(Publisher<S> target, String to, Message<?> message) {
+        S prepared = null;
         while (true) {
             try {
-                publisher.publish(to, headersOf(message, to), message);
+                if (prepared == null) {
+                    prepared = target.prepare(to, headersOf(message, to), message);
+                }
+                target.publish(prepared, to, message);
                 return;
             } catch (NatsException e) {
                 if (!isUnavailable(e, message)) {

@@ -8,6 +8,7 @@ import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.MessageSpec;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.core.NatsOperations;
+import dev.natsbroker.spring.core.StreamMessageSpec;
 import io.nats.client.impl.Headers;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +52,11 @@ public final class OutputBindings {
             @Nullable MessageChannel errors,
             ErrorMessageStrategy strategy) {
         NatsProducerProperties extension = properties.getExtension();
-        Publisher publisher = extension.isCore()
-                ? this::publishToSubscribers
-                : extension.isAsync() ? new AsyncPublisher(jetStream, unconfirmed, errors, strategy) : this::store;
+        Publisher<?> publisher = extension.isCore()
+                ? new ToSubscribers(nats)
+                : extension.isAsync()
+                        ? new AsyncPublisher(jetStream, unconfirmed, errors, strategy)
+                        : new ToStream(jetStream);
         OutboundHandler handler = new OutboundHandler(
                 new OutboundSubject(destination, properties.isPartitioned()),
                 new PartitionKey(properties.getPartitionKeyExpression()),
@@ -65,16 +68,36 @@ public final class OutputBindings {
         return handler;
     }
 
-    /** The stream has stored the message when this returns. */
-    private void store(String subject, Headers headers, Message<?> message) {
-        jetStream.to(subject).payload(message.getPayload()).headers(headers).publish();
+    /** Waits until the stream has stored the message. */
+    private record ToStream(JetStreamOperations jetStream) implements Publisher<StreamMessageSpec> {
+        @Override
+        public StreamMessageSpec prepare(String subject, Headers headers, Message<?> message) {
+            StreamMessageSpec spec =
+                    jetStream.to(subject).payload(message.getPayload()).headers(headers);
+            spec.intercept();
+            return spec;
+        }
+
+        @Override
+        public void publish(StreamMessageSpec prepared, String subject, Message<?> message) {
+            prepared.publish();
+        }
     }
 
-    private void publishToSubscribers(String subject, Headers headers, Message<?> message) {
-        MessageSpec spec = nats.to(subject).payload(message.getPayload()).headers(headers);
-        if (message.getHeaders().get(NatsHeaders.REPLY_TO) instanceof String replyTo) {
-            spec.replyTo(replyTo);
+    private record ToSubscribers(NatsOperations nats) implements Publisher<MessageSpec> {
+        @Override
+        public MessageSpec prepare(String subject, Headers headers, Message<?> message) {
+            MessageSpec spec = nats.to(subject).payload(message.getPayload()).headers(headers);
+            if (message.getHeaders().get(NatsHeaders.REPLY_TO) instanceof String replyTo) {
+                spec.replyTo(replyTo);
+            }
+            spec.intercept();
+            return spec;
         }
-        spec.publish();
+
+        @Override
+        public void publish(MessageSpec prepared, String subject, Message<?> message) {
+            prepared.publish();
+        }
     }
 }
