@@ -19,6 +19,7 @@ import dev.natsbroker.spring.kv.KeyValueTemplate;
 import dev.natsbroker.spring.listener.ListenerInterceptor;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.SendObservations;
+import dev.natsbroker.spring.support.SendInterceptor;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.nats.client.Connection;
@@ -55,6 +56,7 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.test.tools.CompileWithForkedClassLoader;
 import org.springframework.core.test.tools.TestCompiler;
 import org.springframework.javapoet.ClassName;
+import org.springframework.messaging.handler.annotation.Header;
 
 /** Runs Spring's ahead-of-time processing on an application, compiles what it generates, and runs that. */
 @Tag("full")
@@ -108,7 +110,7 @@ class NatsAotTest {
     private static void check(GenericApplicationContext context) {
         assertThat(context.getBean(Quotes.class).of(new Cart(3))).isEqualTo(new Quote(30));
         assertThat(context.getBean("billingNatsTemplate", NatsTemplate.class).request("bills", "", String.class))
-                .isEqualTo("billing");
+                .isEqualTo("billing acme");
         assertThat(context.getBean(NatsTemplate.class).request("intercepted", "", String.class))
                 .isEqualTo("inner");
 
@@ -183,8 +185,8 @@ class NatsAotTest {
         }
 
         @Subscribe(value = "bills", connection = "billing")
-        String bills() {
-            return "billing";
+        String bills(@Header("Tenant") String tenant) {
+            return "billing " + tenant;
         }
 
         @JetStreamListener(stream = "ORDERS", consumer = "worker")
@@ -231,6 +233,11 @@ class NatsAotTest {
         @Bean
         Listeners listeners() {
             return new Listeners();
+        }
+
+        @Bean
+        SendInterceptor tenant() {
+            return (subject, headers) -> headers.put("Tenant", "acme");
         }
     }
 }

@@ -15,6 +15,7 @@ import dev.natsbroker.spring.callout.CalloutIssuer;
 import dev.natsbroker.spring.callout.oidc.ClaimsMapping;
 import dev.natsbroker.spring.callout.oidc.ClaimsMapping.Grant;
 import dev.natsbroker.spring.callout.oidc.OidcAuthCallout;
+import dev.natsbroker.spring.support.SendInterceptor;
 import io.nats.client.Connection;
 import io.nats.client.NKey;
 import io.nats.client.Nats;
@@ -98,6 +99,9 @@ class NatsAuthCalloutAutoConfigurationTest {
     @Test
     void shouldAskTheApplication() {
         contextRunner
+                .withBean(SendInterceptor.class, () -> (subject, headers) -> {
+                    throw new IllegalStateException("A login has no tenant, so its reply must not be intercepted");
+                })
                 .withBean(Doorkeeper.class)
                 .withPropertyValues("nats.auth-callout.issuer-seed=" + seed)
                 .run(context -> assertThat(userInfo(client().userInfo("alice", "x")))

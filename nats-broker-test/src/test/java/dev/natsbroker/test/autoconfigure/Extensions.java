@@ -6,9 +6,11 @@ import dev.natsbroker.spring.listener.ListenerInterceptor;
 import dev.natsbroker.spring.listener.jetstream.ErrorAction;
 import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
 import dev.natsbroker.spring.listener.method.ListenerArgumentResolver;
+import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.spring.support.converter.PayloadConverter;
 import io.nats.client.Message;
 import io.nats.client.Options;
+import io.nats.client.impl.Headers;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -66,6 +68,14 @@ final class Extensions {
         @Override
         public Object resolveArgument(MethodParameter parameter, org.springframework.messaging.Message<?> message) {
             return Locale.ROOT;
+        }
+    }
+
+    @Component
+    static class Origin implements SendInterceptor {
+        @Override
+        public void intercept(String subject, Headers headers) {
+            headers.put("Origin", "shop");
         }
     }
 

@@ -68,6 +68,8 @@ class NatsTestTest {
         assertThat(nats.request("prices.get", 250L, String.class)).isEqualTo("5 for 250 ct");
         assertThat(context.getBeansOfType(Extensions.Passing.class)).hasSize(1);
         assertThat(context.getBeansOfType(Extensions.Locales.class)).hasSize(1);
+        assertThat(nats.to("prices.get").payload("tea").request().getHeaders().get("Origin"))
+                .containsExactly("shop");
         assertThat(context.getBeansOfType(Extensions.NeverAgain.class)).hasSize(1);
         assertThat(context.getBeansOfType(Extensions.Named.class)).hasSize(1);
     }

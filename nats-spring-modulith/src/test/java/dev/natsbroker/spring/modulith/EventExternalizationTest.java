@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.Wait;
 import dev.natsbroker.spring.core.JetStreamOperations;
+import dev.natsbroker.spring.support.SendInterceptor;
 import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsAssertions;
 import dev.natsbroker.test.PublishedMessage;
@@ -100,6 +101,11 @@ class EventExternalizationTest {
         }
 
         @Bean
+        SendInterceptor origin() {
+            return (subject, headers) -> headers.add("Origin", subject);
+        }
+
+        @Bean
         static EventExternalizationConfiguration externalization() {
             return EventExternalizationConfiguration.defaults("dev.natsbroker.spring.modulith")
                     .headers(Paid.class, paid -> Map.of("Tenant", TENANT, "Tags", List.of("a", 2)))
@@ -138,6 +144,7 @@ class EventExternalizationTest {
 
         // then
         assertThat(published("orders.created").text()).isEqualTo("{\"id\":\"1\"}");
+        assertThat(published("orders.created").headers().get("Origin")).containsExactly("orders.created");
         await().until(() -> isCompleted(new Created("1")));
         EventExternalized<Created, PublishAck> event =
                 application.externalized.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
