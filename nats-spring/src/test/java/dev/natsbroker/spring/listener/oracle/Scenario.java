@@ -26,8 +26,7 @@ record Scenario(
     static final int ROUNDS = 3;
 
     private static final int MESSAGES = 2 * BATCH_SIZE;
-    private static final List<Step> RANDOM_STEPS =
-            List.of(Step.values()).subList(0, Step.OUTLAST_STOP.ordinal());
+    private static final List<Step> RANDOM_STEPS = List.of(Step.values()).subList(0, Step.OUTLAST_STOP.ordinal());
 
     enum DeadLetters {
         UNSET,
@@ -81,7 +80,8 @@ record Scenario(
             int seed, boolean isBatch, AckMode ackMode, DeliveryMode mode, DeadLetters deadLetters, boolean hasMax) {
         Random random = new Random(seed * 1_000_003L);
         boolean isAcknowledged = ackMode != AckMode.NONE && mode != DeliveryMode.ORDERED;
-        Stream stream = isAcknowledged ? Stream.values()[random.nextInt(mode == DeliveryMode.PULL ? 3 : 2)] : Stream.LIMITS;
+        Stream stream =
+                isAcknowledged ? Stream.values()[random.nextInt(mode == DeliveryMode.PULL ? 3 : 2)] : Stream.LIMITS;
         List<Script> messages = new ArrayList<>();
         for (int i = 0; i < MESSAGES; i++) {
             messages.add(script(random, stream, isBatch));

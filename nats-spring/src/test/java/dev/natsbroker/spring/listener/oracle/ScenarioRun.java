@@ -4,9 +4,6 @@ import static dev.natsbroker.spring.Wait.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.awaitility.core.ConditionTimeoutException;
-import tools.jackson.databind.json.JsonMapper;
-import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.ManualScheduler;
 import dev.natsbroker.spring.Wait;
@@ -21,6 +18,7 @@ import dev.natsbroker.spring.listener.jetstream.DeliveryMode;
 import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.JetStreamListenerState;
 import dev.natsbroker.spring.listener.oracle.Scenario.Script;
+import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -31,9 +29,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.core.ConditionTimeoutException;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Plays one scenario in rounds. The broker's time stands still during a round, so retries come together at the start of the next. Plain messages
@@ -70,13 +69,12 @@ final class ScenarioRun {
         // A timeout of the method moves the listener's clock, which must not end a publish.
         var template = new JetStreamTemplate(publishing, new PayloadConverters());
         this.listener = new ScriptedListener(
-                transactions,
-                time,
-                succeeds -> template.publishAsync("out", succeeds.toString()),
-                transcript::note);
+                transactions, time, succeeds -> template.publishAsync("out", succeeds.toString()), transcript::note);
         var beans = new DefaultListableBeanFactory();
         beans.registerSingleton("transactions", transactions);
-        var containers = new NatsListenerContainerFactory(new NatsConnections(List.of(factory)), new PayloadConverters(new JacksonConverter(JsonMapper.shared())));
+        var containers = new NatsListenerContainerFactory(
+                new NatsConnections(List.of(factory)),
+                new PayloadConverters(new JacksonConverter(JsonMapper.shared())));
         containers.setBeanFactory(beans);
         containers.setObservation(transcript);
         this.container = (JetStreamListenerContainer) containers.createContainer(endpoint());
@@ -93,8 +91,9 @@ final class ScenarioRun {
         endpoint.setTimeout(ScriptedListener.TIMEOUT);
         endpoint.setSubjects(List.of("in.{key}"));
         endpoint.setOrderBy(scenario.stream() == Scenario.Stream.PARTITIONED ? "key" : null);
-        endpoint.setConsumerSettings(settings ->
-                settings.mode(scenario.mode()).ackWait(Duration.ofDays(1)).maxDeliver(scenario.hasMaxDeliver() ? 2 : null));
+        endpoint.setConsumerSettings(settings -> settings.mode(scenario.mode())
+                .ackWait(Duration.ofDays(1))
+                .maxDeliver(scenario.hasMaxDeliver() ? 2 : null));
         endpoint.setSettings(settings -> settings.ackMode(scenario.ackMode())
                 .prefetch(200)
                 .batchSize(Scenario.BATCH_SIZE)
@@ -103,11 +102,12 @@ final class ScenarioRun {
                 .confirmTimeout(LIMIT)
                 .shutdownTimeout(Duration.ZERO)
                 .errorHandler(new ScriptedErrorHandler(scenario.limitsAttempts(), transcript))
-                .deadLetterSubject(switch (scenario.deadLetters()) {
-                    case UNSET -> null;
-                    case STORED -> ScenarioStream.DEAD_LETTERS;
-                    case SKIPPED -> "none";
-                }));
+                .deadLetterSubject(
+                        switch (scenario.deadLetters()) {
+                            case UNSET -> null;
+                            case STORED -> ScenarioStream.DEAD_LETTERS;
+                            case SKIPPED -> "none";
+                        }));
         return endpoint;
     }
 
@@ -179,7 +179,9 @@ final class ScenarioRun {
 
     private void readAnswers() throws Exception {
         factory.getConnection().publish("$JS.ACK." + END, null);
-        for (Message next = answers.nextMessage(LIMIT); !next.getSubject().endsWith(END); next = answers.nextMessage(LIMIT)) {
+        for (Message next = answers.nextMessage(LIMIT);
+                !next.getSubject().endsWith(END);
+                next = answers.nextMessage(LIMIT)) {
             transcript.answered(next);
         }
     }
@@ -189,7 +191,8 @@ final class ScenarioRun {
         for (int i = 0; i < 2 * Scenario.BATCH_SIZE; i++) {
             publish(i == 1 ? new Script(Scenario.Kind.ORDINARY, List.of(Step.OUTLAST_STOP)) : Script.PLAIN);
         }
-        assertThat(listener.awaitsStop.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(listener.awaitsStop.await(LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         awaitDeliveries();
         container.stop();
         await(() -> state().inFlight() == 0);
@@ -202,16 +205,17 @@ final class ScenarioRun {
         JetStreamListenerState state = state();
         ListenerSnapshot calls = container.getSnapshot();
         // The server stores the dead letters of other listeners in its own time.
-        lines.add("  counts: received %d, processed %d, failed %d and %d, acked %d, nacked %d, terminated %d, dead letters %s"
-                .formatted(
-                        calls.received(),
-                        calls.processed(),
-                        calls.failed(),
-                        state.failed(),
-                        state.acked(),
-                        state.nacked(),
-                        state.terminated(),
-                        scenario.isAcknowledged() ? "as answered" : stream.deadLetters()));
+        lines.add(
+                "  counts: received %d, processed %d, failed %d and %d, acked %d, nacked %d, terminated %d, dead letters %s"
+                        .formatted(
+                                calls.received(),
+                                calls.processed(),
+                                calls.failed(),
+                                state.failed(),
+                                state.acked(),
+                                state.nacked(),
+                                state.terminated(),
+                                scenario.isAcknowledged() ? "as answered" : stream.deadLetters()));
         return lines;
     }
 

@@ -40,7 +40,8 @@ final class ScenarioStream {
         }
         management.addStream(inMemory(DEAD_LETTERS, DEAD_LETTERS).build());
         StreamConfiguration.Builder stream = inMemory(NAME, "in.*")
-                .retentionPolicy(kind == Scenario.Stream.WORK_QUEUE ? RetentionPolicy.WorkQueue : RetentionPolicy.Limits);
+                .retentionPolicy(
+                        kind == Scenario.Stream.WORK_QUEUE ? RetentionPolicy.WorkQueue : RetentionPolicy.Limits);
         if (partitioning == null) {
             management.addStream(stream.allowMessageSchedules().build());
         } else {

@@ -1,6 +1,5 @@
 package dev.natsbroker.spring.listener.oracle;
 
-import java.util.Set;
 import dev.natsbroker.spring.ManualScheduler;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -38,7 +38,10 @@ final class ScriptedListener {
 
     /** @param publish gets whether the publish is to succeed */
     ScriptedListener(
-            PlatformTransactionManager manager, ManualScheduler time, Consumer<Boolean> publish, Consumer<String> calls) {
+            PlatformTransactionManager manager,
+            ManualScheduler time,
+            Consumer<Boolean> publish,
+            Consumer<String> calls) {
         this.transactions = new TransactionTemplate(manager);
         this.time = time;
         this.publish = publish;
@@ -82,7 +85,8 @@ final class ScriptedListener {
     }
 
     private Step nextStep(int sequence) {
-        return Objects.requireNonNullElse(Objects.requireNonNull(scripts.get(sequence)).poll(), Step.RETURN);
+        return Objects.requireNonNullElse(
+                Objects.requireNonNull(scripts.get(sequence)).poll(), Step.RETURN);
     }
 
     private void take(Step step, Consumer<Duration> nakMessage, Ack ack) throws InterruptedException {

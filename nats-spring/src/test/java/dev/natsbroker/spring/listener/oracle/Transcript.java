@@ -86,7 +86,9 @@ final class Transcript implements ListenerObservation {
 
     synchronized List<String> lines() {
         return List.of(
-                "  calls: " + calls.toString().strip(), "  errors: " + textOf(failures), "  answers: " + textOf(answers));
+                "  calls: " + calls.toString().strip(),
+                "  errors: " + textOf(failures),
+                "  answers: " + textOf(answers));
     }
 
     private static String textOf(Map<Long, List<String>> lists) {

@@ -1,9 +1,9 @@
 package dev.natsbroker.spring.listener.jetstream.call;
 
-import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
-import dev.natsbroker.spring.listener.ListenerInterceptors;
 import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.listener.CurrentHandler;
+import dev.natsbroker.spring.listener.ListenerInterceptors;
+import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
 import dev.natsbroker.spring.listener.jetstream.answer.Acknowledgements;
 import dev.natsbroker.spring.listener.jetstream.answer.Batch;
@@ -128,11 +128,14 @@ public final class CallChain {
         return deliveries -> {
             switch (deliveries) {
                 case Delivery one -> interceptors.around(one.message(), () -> next.call(one));
-                case Batch batch -> interceptors.aroundBatch(
-                        batch.messages(),
-                        () -> next.call(batch),
-                        e -> e instanceof BatchFailureException || e instanceof RepeatedMessagesException,
-                        e -> e instanceof BatchFailureException own ? BatchFailureException.beforeHandling(own.getFailures()) : e);
+                case Batch batch ->
+                    interceptors.aroundBatch(
+                            batch.messages(),
+                            () -> next.call(batch),
+                            e -> e instanceof BatchFailureException || e instanceof RepeatedMessagesException,
+                            e -> e instanceof BatchFailureException own
+                                    ? BatchFailureException.beforeHandling(own.getFailures())
+                                    : e);
             }
         };
     }
