@@ -1,9 +1,10 @@
 package dev.natsbroker.spring.core.connection;
 
 import static dev.natsbroker.spring.Wait.LIMIT;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class PreparationsTest {
@@ -13,11 +14,14 @@ class PreparationsTest {
     void shouldNotLetWorkWaitForItselfAfterNestedWork() {
         preparations.begin();
 
-        assertTimeoutPreemptively(
-                LIMIT,
+        var work = new FutureTask<>(
                 () -> preparations.announce().accept(() -> {
                     preparations.announce().accept(preparations::await);
                     preparations.await();
-                }));
+                }),
+                true);
+        Thread.ofVirtual().start(work);
+
+        assertThat(work).succeedsWithin(LIMIT);
     }
 }
