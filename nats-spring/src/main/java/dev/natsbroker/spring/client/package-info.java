@@ -31,6 +31,8 @@
  *       <td>publishing in bulk, and an option to discard the outgoing queue at a reconnect
  *   <tr><td>Its statistics can be counted up, and its headers are serialized with an empty line at the end.
  *       <td>the same, and {@code PackingSenderTest.shouldAddAnIdToPackedAndSingleMessagesAlike}<td>publishing in bulk
+ *   <tr><td>Copies of its headers share the lists in the field {@code valuesMap}, which {@code ValueLists} in {@code support} reads.
+ *       <td>{@code MessageHeadersTest.shouldLeaveCopiedInstructionsBehindOnEveryWay}<td>an attachment that copies of headers keep
  *   <tr><td>A clone of a {@code PublishAck} with another sequence is a whole acknowledgement.
  *       <td>{@code AcknowledgedTest.shouldLookLikeASingleAcknowledgement}<td>a constructor from its fields
  *   <tr><td>It takes each server from its pool just before it connects, and secures the socket with a factory of the options' context.

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.client.SocketCheck;
 import dev.natsbroker.spring.client.pull.PackCheck;
+import dev.natsbroker.spring.support.CopiedHeaders;
 import io.nats.client.Connection;
 import io.nats.client.Options;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ final class NatsClientRuntimeHints implements RuntimeHintsRegistrar {
                 .registerType(FilteringDataPort.WithWriteTimeout.class, MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
         SocketCheck.registerHints(hints);
         PackCheck.registerHints(hints);
+        CopiedHeaders.registerHints(hints);
         hints.resources().registerPattern("io/nats/jnats/version.properties");
     }
 }

@@ -4,12 +4,15 @@ import dev.natsbroker.spring.support.converter.HeaderTexts;
 import dev.natsbroker.spring.support.converter.ValueClass;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
+import io.nats.client.support.NatsJetStreamConstants;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.util.Assert;
 
 /**
  * Keeps the {@linkplain PublishInstructions#staysBehind instructions} of a received message out of the messages that copy its headers. They are
@@ -31,6 +34,23 @@ public final class CopiedHeaders {
 
     private CopiedHeaders() {}
 
+    /** Checks that a copy of marked headers is recognized, and that the same value is not if the application sets it. */
+    public static void check() {
+        String id = NatsJetStreamConstants.MSG_ID_HDR;
+        Headers received = new Headers().put(id, "1");
+        mark(received, id::equals);
+        Assert.state(
+                toSend(new Headers(received)).isEmpty()
+                        && toSend(new Headers(received).put(id, received.get(id)))
+                                .containsKey(id),
+                "copies of its headers do not share their lists of values");
+    }
+
+    /** What this class needs in a native image. */
+    public static void registerHints(RuntimeHints hints) {
+        hints.reflection().registerType(Headers.class, type -> type.withField(ValueLists.FIELD));
+    }
+
     /** Marks the instructions of a received message that is passed to the application, and returns it. */
     public static Message mark(Message received) {
         Headers headers = received.getHeaders();
@@ -41,7 +61,7 @@ public final class CopiedHeaders {
     }
 
     private static void mark(Headers headers, Predicate<String> names) {
-        for (Map.Entry<String, List<String>> header : headers.entrySet()) {
+        for (Map.Entry<String, List<String>> header : ValueLists.of(headers).entrySet()) {
             if (names.test(header.getKey())) {
                 RECEIVED.add(header.getValue());
             }
@@ -61,7 +81,8 @@ public final class CopiedHeaders {
 
     /** Puts the headers that are {@linkplain #toSend sent} into {@code to}. A key that is only copied does not replace one that is there. */
     public static void putAll(Headers from, Headers to) {
-        for (Map.Entry<String, List<String>> header : toSend(from).entrySet()) {
+        for (Map.Entry<String, List<String>> header :
+                ValueLists.of(toSend(from)).entrySet()) {
             String name = header.getKey();
             if (!name.equals(MessageKeys.WIRE_HEADER) || !RECEIVED.contains(header.getValue())) {
                 to.put(name, header.getValue());
@@ -149,7 +170,7 @@ public final class CopiedHeaders {
     /** Returns the headers without copied instructions, and with the key in its encoding. They are not modified. */
     public static Headers toSend(Headers headers) {
         Headers sent = headers;
-        for (Map.Entry<String, List<String>> header : headers.entrySet()) {
+        for (Map.Entry<String, List<String>> header : ValueLists.of(headers).entrySet()) {
             String name = header.getKey();
             if (PublishInstructions.staysBehind(name) && RECEIVED.contains(header.getValue())) {
                 sent = new Headers(sent, false, new String[] {name});

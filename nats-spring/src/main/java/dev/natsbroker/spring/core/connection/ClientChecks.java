@@ -8,6 +8,7 @@ import dev.natsbroker.spring.client.SocketCheck;
 import dev.natsbroker.spring.client.ThreadContext;
 import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.client.pull.PackCheck;
+import dev.natsbroker.spring.support.CopiedHeaders;
 
 /** Tries, in memory, what every connection assumes of its libraries. Thread-safe. */
 public final class ClientChecks {
@@ -27,6 +28,7 @@ public final class ClientChecks {
             ReaderWatch.check();
             Producer.check();
             PackCheck.run();
+            CopiedHeaders.check();
         });
         Internals.require("org.springframework.security:spring-security-core", ThreadContext::check);
         havePassed = true;
