@@ -130,7 +130,7 @@ final class Shop {
     private static void quote(Connection nats, ServiceMessage request) {
         int item = ITEMS.indexOf(new String(request.getData(), UTF_8));
         if (item < 0) {
-            request.respondStandardError(nats, "Unknown item; try one of " + ITEMS, 404);
+            request.respondError(nats, 404, "Unknown item; try one of " + ITEMS);
         } else {
             request.respond(nats, "{\"cents\":" + (3900 - 600 * item) + "}");
         }
