@@ -122,8 +122,12 @@ final class DialingPool implements ServerPool, AnnouncementReader {
 
     /** Takes only hosts and ports: a scheme could turn TLS or its checks off, and a login would replace the application's. */
     private boolean accept(List<NatsUri> urls, @Nullable NatsUri origin) {
-        return servers.acceptDiscoveredUrls(
-                urls.stream().map(url -> url.getHost() + ":" + url.getPort()).toList(), origin);
+        List<String> addresses =
+                urls.stream().map(url -> url.getHost() + ":" + url.getPort()).toList();
+        // With an origin, the pool of jnats would skip a subclass that overrides only the method without one.
+        return ofApplication == null
+                ? servers.acceptDiscoveredUrls(addresses, origin)
+                : servers.acceptDiscoveredUrls(addresses);
     }
 
     private static List<NatsUri> parsed(List<String> urls) {
