@@ -44,8 +44,8 @@ public final class ReplyThreads implements UnboundedExecutor {
         this.platform = platform;
     }
 
-    /** For callbacks that must not need a carrier even after they have blocked. */
-    UnboundedExecutor onPlatform() {
+    /** For callbacks that must not need a carrier even after they have blocked, and for tasks that would keep one for long. */
+    public UnboundedExecutor onPlatform() {
         return onPlatform;
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.reactive;
 
+import dev.natsbroker.spring.core.ReplyThreads;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import reactor.core.Exceptions;
@@ -20,11 +21,13 @@ final class PushedFlux {
      * @param buffer maximum number of messages buffered for the subscriber
      */
     static <T> Flux<T> create(Consumer<FluxSink<T>> begin, int buffer, String name, Executor threads) {
+        // Reactor works off a backlog in one task, which would keep a carrier from all other virtual threads.
+        Executor draining = threads instanceof ReplyThreads own ? own.onPlatform() : threads;
         return Flux.<T>create(begin, FluxSink.OverflowStrategy.IGNORE)
                 .onBackpressureBuffer(buffer)
                 .onErrorMap(Exceptions::isOverflow, e -> new SubscriberOverflowException(name, buffer, e))
                 .publishOn(
-                        Schedulers.fromExecutor(threads, true),
+                        Schedulers.fromExecutor(draining, true),
                         1); // holds one more, possibly one that was already requested
     }
 }

@@ -19,7 +19,7 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * The threads of the reactive templates, which use none of Reactor's shared schedulers. Each kind of work has its own limit, so that it delays no
- * other kind. Threads start on demand, and end when they are idle. Only the application's code runs on virtual threads; {@link GrowingThreads}
+ * other kind. Threads start on demand, and end when they are idle. Only the application's code for single calls runs on virtual threads; {@link GrowingThreads}
  * says why.
  */
 final class ReactiveThreads {
@@ -89,9 +89,9 @@ final class ReactiveThreads {
         return call.publishOn(RESULT_SIGNALS);
     }
 
-    /** The same for a call whose result arrives in pieces. */
+    /** The same for a call whose result arrives in pieces. One task emits them as long as they come, so it must not hold a carrier. */
     static <R> Flux<R> result(Flux<R> call, int prefetch) {
-        return call.publishOn(RESULT_SIGNALS, prefetch);
+        return call.publishOn(SIGNALS, prefetch);
     }
 
     /** Emits on the executor's thread. A cancellation does not interrupt the call, and discards its failure. */

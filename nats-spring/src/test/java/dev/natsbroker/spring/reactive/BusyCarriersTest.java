@@ -14,12 +14,14 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsTemplate;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.kv.KeyValueTemplate;
+import dev.natsbroker.spring.object.ObjectStoreTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.KeyValueConfiguration;
+import io.nats.client.api.ObjectStoreConfiguration;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
 /** Callbacks run on virtual threads, which are not preempted: those that compute hold all carriers. */
 @Tag("full")
@@ -140,6 +143,32 @@ class BusyCarriersTest {
         } finally {
             gate.release(Integer.MAX_VALUE / 2);
         }
+    }
+
+    /** On a virtual thread, a subscriber with a backlog would hold its carrier until that ends. */
+    @ParameterizedTest
+    @ValueSource(strings = {"subscribe", "watch", "download"})
+    void shouldSignalManyValuesOnPlatformThreads(String kind) {
+        ObjectStoreTemplate stores = new ObjectStoreTemplate(connections);
+        stores.createOrUpdate(ObjectStoreConfiguration.builder("files")
+                .storageType(StorageType.Memory)
+                .build());
+        stores.bucket("files").put("file", new byte[1]);
+        values.put("key", "text").block(LIMIT);
+        Flux<?> source = switch (kind) {
+            case "subscribe" -> new ReactiveNatsTemplate(core, connections, converters).subscribe("news", String.class);
+            case "watch" -> values.watch(List.of("key"));
+            default -> new ReactiveObjectStoreTemplate(stores).bucket("files").get("file");
+        };
+
+        CompletableFuture<Thread> thread =
+                source.map(value -> Thread.currentThread()).next().toFuture();
+        await().until(() -> {
+            core.publish("news", "text");
+            return thread.isDone();
+        });
+
+        assertThat(thread.join().isVirtual()).isFalse();
     }
 
     @Test
