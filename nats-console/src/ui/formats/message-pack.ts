@@ -14,7 +14,9 @@ export function decodeMessagePack(data: Uint8Array): JsonText {
     if (typeof key === 'object' && key !== null) throw new Error('a key is neither text nor a number');
     return String(key);
   };
-  return jsonText(decode(data, { useBigInt64: true, extensionCodec, mapKeyConverter }), plain);
+  // jsonText limits the depth, with the same words for all formats.
+  const maxDepth = Number.MAX_SAFE_INTEGER;
+  return jsonText(decode(data, { useBigInt64: true, extensionCodec, mapKeyConverter, maxDepth }), plain);
 }
 
 function plain(value: unknown): unknown {
