@@ -151,7 +151,7 @@ class NatsServiceTest {
                 .containsExactlyInAnyOrder(
                         "add math.add q",
                         "square-of math.square.* squares",
-                        "pair math.pair ",
+                        "pair math.pair null",
                         "recovered math.recovered q");
         assertThat(info.getEndpoints())
                 .filteredOn(endpoint -> endpoint.getName().equals("add"))
