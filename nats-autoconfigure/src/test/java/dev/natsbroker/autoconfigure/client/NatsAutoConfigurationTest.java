@@ -140,13 +140,13 @@ class NatsAutoConfigurationTest {
         }
 
         @Test
-        void shouldNotGiveTheClientLibraryAJitterThatItFailsWith() {
+        void shouldAllowAJitterOfZeroButNoNegativeOne() {
             contextRunner
                     .withPropertyValues("nats.reconnect.jitter=0", "nats.reconnect.jitter-tls=0")
                     .run(context -> {
                         Options options = context.getBean(Connection.class).getOptions();
-                        assertThat(options.getReconnectJitter()).isPositive();
-                        assertThat(options.getReconnectJitterTls()).isPositive();
+                        assertThat(options.getReconnectJitter()).isZero();
+                        assertThat(options.getReconnectJitterTls()).isZero();
                     });
             contextRunner
                     .withPropertyValues("nats.reconnect.jitter=-1ms")
