@@ -11,24 +11,30 @@ import dev.natsbroker.spring.listener.jetstream.decide.Stop;
 import dev.natsbroker.spring.listener.jetstream.partition.PartitionCheck;
 import io.nats.client.Message;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The reasons for which a message of one consumer does not reach the handler, for single deliveries and for slices of packs. Thread-safe. */
 public final class AdmissionRules {
-    private final List<Rule> rules;
+    private static final Rule[] RULES = Rule.values();
 
-    /**
-     * One reason.
-     *
-     * @param goesBySubject whether {@code concerns} depends on no more of a message than its subject and headers
-     * @param concerns false if the rule admits the message; does not block or change anything
-     * @param outcome of a delivery that it concerns; null if that is admitted after all. May block
-     */
-    private record Rule(
-            boolean goesBySubject, Predicate<Message> concerns, Function<Delivery, @Nullable Outcome> outcome) {}
+    private final Answers answers;
+    private final ReceivedSchedules schedules;
+    private final Supplier<Stop> stop;
+    private final WaitingMessages waiting;
+    private final @Nullable HandlerSelector selector;
+    private final @Nullable PartitionCheck partition;
+
+    /** In the order in which they apply. Constants rather than functions, because the compiler cannot inline a call with so many targets. */
+    private enum Rule {
+        BEHIND,
+        SCHEDULE,
+        INTERRUPTED,
+        OTHER_RELEASE,
+        GIVEN_UP,
+        MISPLACED
+    }
 
     /**
      * Creates the rules.
@@ -43,27 +49,43 @@ public final class AdmissionRules {
             WaitingMessages waiting,
             @Nullable HandlerSelector selector,
             @Nullable PartitionCheck partition) {
-        this.rules = List.of(
-                new Rule(true, _ -> answers.hasLeftForNextStart(), _ -> new Outcome.Behind()),
-                new Rule(true, schedules::contains, schedules::outcomeOf),
-                // taken too late to be marked as interrupted
-                new Rule(true, _ -> stop.get() == Stop.INTERRUPTING, _ -> new Outcome.Failed(Interrupts.failure())),
-                new Rule(
-                        true,
-                        message -> selector != null || !waiting.isOwn(message),
-                        delivery -> ofOtherRelease(delivery, waiting, selector)),
-                new Rule(false, message -> answers.causeOf(message) != null, AdmissionRules::givenUp),
-                new Rule(
-                        true,
-                        message -> partition != null && !partition.isInPlace(message),
-                        delivery -> misplaced(delivery, partition)));
+        this.answers = answers;
+        this.schedules = schedules;
+        this.stop = stop;
+        this.waiting = waiting;
+        this.selector = selector;
+        this.partition = partition;
+    }
+
+    /** False if the rule admits the message. Does not block or change anything. */
+    private boolean concerns(Rule rule, Message message) {
+        return switch (rule) {
+            case BEHIND -> answers.hasLeftForNextStart();
+            case SCHEDULE -> schedules.contains(message);
+            case INTERRUPTED -> stop.get() == Stop.INTERRUPTING; // taken too late to be marked as interrupted
+            case OTHER_RELEASE -> selector != null || !waiting.isOwn(message);
+            case GIVEN_UP -> answers.causeOf(message) != null;
+            case MISPLACED -> partition != null && !partition.isInPlace(message);
+        };
+    }
+
+    /** Of a delivery that the rule concerns; null if it is admitted after all. May block. */
+    private @Nullable Outcome outcomeOf(Rule rule, Delivery delivery) {
+        return switch (rule) {
+            case BEHIND -> new Outcome.Behind();
+            case SCHEDULE -> schedules.outcomeOf(delivery);
+            case INTERRUPTED -> new Outcome.Failed(Interrupts.failure());
+            case OTHER_RELEASE -> ofOtherRelease(delivery);
+            case GIVEN_UP ->
+                answers.causeOf(delivery.message()) instanceof Throwable cause ? new Outcome.GivenUp(cause) : null;
+            case MISPLACED -> misplaced(delivery);
+        };
     }
 
     /** Null if the handler is to get the message. May block. */
     public @Nullable Outcome objectionTo(Delivery delivery) {
-        for (int i = 0; i < rules.size(); i++) {
-            Rule rule = rules.get(i);
-            Outcome outcome = rule.concerns.test(delivery.message()) ? rule.outcome.apply(delivery) : null;
+        for (Rule rule : RULES) {
+            Outcome outcome = concerns(rule, delivery.message()) ? outcomeOf(rule, delivery) : null;
             if (outcome != null) {
                 return outcome;
             }
@@ -71,26 +93,31 @@ public final class AdmissionRules {
         return null;
     }
 
-    /** Whether no rule concerns any of the messages. Does not block. */
+    /** Whether no rule concerns any of the messages. Does not block. Only one rule looks at more of a message than its subject and headers. */
     @SuppressWarnings("ReferenceEquality") // messages without headers often share their subject, and then the verdict
     public boolean admitAll(List<Message> messages) {
         String cleared = null;
         for (Message message : messages) {
             boolean isCleared = message.getSubject() == cleared && message.getHeaders() == null;
-            for (int i = 0; i < rules.size(); i++) {
-                Rule rule = rules.get(i);
-                if (!(isCleared && rule.goesBySubject) && rule.concerns.test(message)) {
-                    return false;
-                }
+            if (isCleared ? concerns(Rule.GIVEN_UP, message) : isConcerned(message)) {
+                return false;
             }
             cleared = message.getHeaders() == null ? message.getSubject() : null;
         }
         return true;
     }
 
+    private boolean isConcerned(Message message) {
+        for (Rule rule : RULES) {
+            if (concerns(rule, message)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The listener has not asked for the subject, or has no method for it. */
-    private static @Nullable Outcome ofOtherRelease(
-            Delivery delivery, WaitingMessages waiting, @Nullable HandlerSelector selector) {
+    private @Nullable Outcome ofOtherRelease(Delivery delivery) {
         Predicate<String> claim = selector == null ? null : selector.choose(delivery);
         if (!waiting.isUnasked(delivery.message(), claim)) {
             return null;
@@ -99,12 +126,7 @@ public final class AdmissionRules {
         return new Outcome.TakenOver();
     }
 
-    private static @Nullable Outcome givenUp(Delivery delivery) {
-        Throwable cause = delivery.answers().causeOf(delivery.message());
-        return cause == null ? null : new Outcome.GivenUp(cause);
-    }
-
-    private static @Nullable Outcome misplaced(Delivery delivery, @Nullable PartitionCheck partition) {
+    private @Nullable Outcome misplaced(Delivery delivery) {
         String objection = partition == null ? null : partition.objectionTo(delivery.message());
         return objection == null ? null : new Outcome.Failed(new WrongPartitionException(objection));
     }
