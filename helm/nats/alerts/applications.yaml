@@ -17,6 +17,12 @@ groups:
         annotations:
           summary: Listener {{ $labels.listener }} of {{ $labels.job }} keeps failing
           description: The application's log has the exceptions.
+      - alert: NatsListenerWaiting
+        expr: max by (job, listener, exception) (nats_listener_waiting_seconds) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: Listener {{ $labels.listener }} of {{ $labels.job }} has waited for over five minutes because of {{ $labels.exception }}
+          description: Something that it needs is down. It goes on by itself when that is back, and a restart does not help.
       - alert: NatsListenerDeadLetters
         expr: sum by (job, listener) (increase(nats_listener_dead_lettered_messages_total[1h])) > 0
         labels: {severity: warning}

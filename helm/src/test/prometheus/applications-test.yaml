@@ -17,6 +17,15 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="NatsListenerFailing"}', value: 1}]
+  - name: ListenerWaiting
+    interval: 1m
+    input_series:
+      - {series: 'nats_listener_waiting_seconds{job="shop",listener="billing",exception="none"}', values: '0+0x60'}
+      - {series: 'nats_listener_waiting_seconds{job="shop",listener="billing",exception="java.net.ConnectException"}', values: '0+60x60'}
+    promql_expr_test:
+      - expr: count by (alertname, exception) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsListenerWaiting",exception="java.net.ConnectException"}', value: 1}]
   - name: ListenerDeadLetters
     interval: 1m
     input_series:

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.listener.jetstream.StartupFailurePolicy;
 import dev.natsbroker.spring.topology.Provision;
 import java.time.Duration;
+import java.util.List;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +33,19 @@ public class JetStreamListenerProperties {
     /** Action when a listener fails to start. */
     private StartupFailurePolicy startupFailurePolicy = StartupFailurePolicy.RETRY;
 
+    /** Classes of the exceptions that mean an outage, during which a listener waits. */
+    private List<Class<? extends Throwable>> pauseOn = List.of();
+
     /** Retries of messages whose handler failed. */
     private final Retry retry = new Retry();
+
+    public List<Class<? extends Throwable>> getPauseOn() {
+        return pauseOn;
+    }
+
+    public void setPauseOn(List<Class<? extends Throwable>> pauseOn) {
+        this.pauseOn = pauseOn;
+    }
 
     public AckMode getAckMode() {
         return ackMode;

@@ -44,6 +44,7 @@ import org.springframework.util.ReflectionUtils;
  * @param provision Provisioning mode for the consumer.
  * @param retry Retries of messages whose handler failed.
  * @param errorHandler Name of the JetStreamErrorHandler bean that replaces the retries.
+ * @param pauseOn Classes of the exceptions that mean an outage, during which the listener waits.
  * @param deadLetterSubject Dead letter subject; none for no dead letters.
  * @param coreResults Subjects of results that are meant for core subscribers instead of a stream.
  * @param progress Whether progress acks restart the ack wait while the listener holds a message.
@@ -83,6 +84,7 @@ record ListenerOverrides(
         @Nullable Provision provision,
         @Nullable Retry retry,
         @Nullable String errorHandler,
+        @Nullable List<Class<? extends Throwable>> pauseOn,
         @Nullable String deadLetterSubject,
         @Nullable List<String> coreResults,
         @Nullable Boolean progress,
@@ -134,6 +136,8 @@ record ListenerOverrides(
             String attribute = attributeOf(component.getName());
             if (value instanceof Record nested) {
                 collect(nested, attributes);
+            } else if (value instanceof List<?> list && attribute.equals("pauseOn")) {
+                attributes.put(attribute, list.stream().map(Class.class::cast).toArray(Class<?>[]::new));
             } else if (value instanceof List<?> list) {
                 attributes.put(attribute, list.stream().map(String::valueOf).toArray(String[]::new));
             } else if (value != null) {

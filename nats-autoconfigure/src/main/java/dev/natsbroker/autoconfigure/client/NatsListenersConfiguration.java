@@ -139,6 +139,7 @@ class NatsListenersConfiguration {
     private static void apply(JetStreamListenerProperties listener, ListenerSettings.Builder settings) {
         settings.ackMode(listener.getAckMode())
                 .startupFailurePolicy(listener.getStartupFailurePolicy())
+                .pauseOn(listener.getPauseOn())
                 .deadLetterSubject(listener.getDeadLetterSubject());
         PropertyMapper.get().from(listener::getPrefetch).to(settings::prefetch);
     }

@@ -8,6 +8,8 @@ import dev.natsbroker.spring.listener.ListenerSnapshot;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.JetStreamListenerState;
+import dev.natsbroker.spring.listener.jetstream.queue.ListenerWait;
+import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.Connection;
 import io.nats.client.Statistics;
@@ -58,7 +60,19 @@ public final class NatsEndpoint {
                         .map(NatsListenerContainer::getSnapshot)
                         .sorted(Comparator.comparing(ListenerSnapshot::id))
                         .toList(),
-                jetStream());
+                jetStream(),
+                waiting());
+    }
+
+    private Map<String, Map<String, String>> waiting() {
+        Map<String, Map<String, String>> waits = new TreeMap<>();
+        for (NatsListenerContainer container : listeners.getContainers()) {
+            if (container instanceof StreamListenerContainer jetStream
+                    && jetStream.getWait() instanceof ListenerWait wait) {
+                waits.put(container.getId(), wait.describe());
+            }
+        }
+        return waits;
     }
 
     private Map<String, JetStreamListenerState> jetStream() {
@@ -170,11 +184,13 @@ public final class NatsEndpoint {
      * @param connections all connections
      * @param listeners all listeners
      * @param jetStream counts of acked, nacked and dead-lettered messages, by the id of the JetStream listener
+     * @param waiting since when and for which exception a listener waits for the end of an outage, by its id
      */
     public record NatsDescriptor(
             List<ConnectionDescriptor> connections,
             List<ListenerSnapshot> listeners,
-            Map<String, JetStreamListenerState> jetStream) {}
+            Map<String, JetStreamListenerState> jetStream,
+            Map<String, Map<String, String>> waiting) {}
 
     /**
      * Description of a connection.

@@ -6,6 +6,7 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.connection.DeniedSubjects;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.RoundTrips;
+import dev.natsbroker.spring.listener.jetstream.queue.ListenerWait;
 import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import dev.natsbroker.spring.permission.UserPermissions;
 import dev.natsbroker.spring.support.Secrets;
@@ -91,6 +92,7 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
             describeMissed(builder, missed);
             describeMisplaced(builder);
             describeFailed(builder);
+            describeWaiting(builder);
             describeReactiveConsumers(builder);
             checkListeners(builder);
             checkPermissions(builder);
@@ -154,6 +156,21 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
         failed.values().removeIf(count -> count == 0);
         if (!failed.isEmpty()) {
             builder.withDetail("failed", failed);
+        }
+    }
+
+    /** The status stays, because a restart does not end an outage of another service. */
+    private void describeWaiting(Health.Builder builder) {
+        Map<String, Map<String, String>> waiting = new TreeMap<>();
+        for (NatsListenerContainer listener : listeners.get()) {
+            if (listener instanceof StreamListenerContainer jetStream
+                    && listener.getConnectionFactory() == connectionFactory
+                    && jetStream.getWait() instanceof ListenerWait wait) {
+                waiting.put(listener.getId(), wait.describe());
+            }
+        }
+        if (!waiting.isEmpty()) {
+            builder.withDetail("waiting", waiting);
         }
     }
 

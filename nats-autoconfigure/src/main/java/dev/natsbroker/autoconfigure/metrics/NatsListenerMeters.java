@@ -4,6 +4,7 @@ import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.listener.ListenerSnapshot;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.JetStreamListenerState;
+import dev.natsbroker.spring.listener.jetstream.queue.ListenerWait;
 import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -20,6 +21,8 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /** Meters for each listener, including listeners that are added later, with its id as the tag {@code listener}. */
 final class NatsListenerMeters implements SmartInitializingSingleton {
+    private static final String WAITING = "nats.listener.waiting";
+
     private final NatsListenerEndpointRegistry listeners;
     private final MeterRegistry registry;
 
@@ -92,6 +95,9 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
                 .description("Messages that the listener's consumer has lost to a limit, or has given up")
                 .tags(tags)
                 .register(registry);
+        removeOfPredecessor(WAITING, tags);
+        bindWait(listener, tags, "none");
+        listener.onWait(exception -> bindWait(listener, tags, exception.getName()));
         countOfStream(listener, "nats.listener.acked", "Messages acknowledged", tags, JetStreamListenerState::acked);
         countOfStream(
                 listener,
@@ -111,6 +117,21 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
                 "Messages that were in the wrong partition",
                 tags,
                 JetStreamListenerState::misplaced);
+    }
+
+    /** The gauge for an exception exists from the first wait for it. A registry ignores a repeated registration. */
+    private void bindWait(StreamListenerContainer listener, Tags tags, String exception) {
+        TimeGauge.builder(WAITING, listener, TimeUnit.MILLISECONDS, each -> waited(each, exception))
+                .description("Time for which the listener has been waiting for the end of an outage")
+                .tags(tags.and("exception", exception))
+                .register(registry);
+    }
+
+    private static double waited(StreamListenerContainer listener, String exception) {
+        ListenerWait wait = listener.getWait();
+        return wait != null && wait.cause().getClass().getName().equals(exception)
+                ? (double) wait.outage().duration().toMillis()
+                : 0;
     }
 
     private void countOfStream(

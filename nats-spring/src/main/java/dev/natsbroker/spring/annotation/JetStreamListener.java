@@ -144,6 +144,14 @@ public @interface JetStreamListener {
     Class<? extends Throwable>[] terminal() default {};
 
     /**
+     * The exceptions that mean an outage of something that all messages need; also recognized as causes. The thread calls the method with the same
+     * message or batch again, after a delay that doubles from 100 ms to 30 s. This uses up no attempt and no delivery, and keeps the order.
+     *
+     * @since 0.11.0
+     */
+    Class<? extends Throwable>[] pauseOn() default {};
+
+    /**
      * The bean name of a {@code JetStreamErrorHandler}, which replaces the retry attributes. A listener with neither uses the container
      * factory's error handler; with Spring Boot, that is the unique bean of this type.
      */

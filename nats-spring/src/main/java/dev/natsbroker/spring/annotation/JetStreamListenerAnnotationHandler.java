@@ -230,6 +230,9 @@ final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHand
             if (annotation.coreResults().length > 0) {
                 settings.coreResults(values.texts("coreResults", annotation.coreResults()));
             }
+            if (annotation.pauseOn().length > 0) {
+                settings.pauseOn(List.of(annotation.pauseOn()));
+            }
             JetStreamErrorHandler errorHandler =
                     values.optionalBean("errorHandler", annotation.errorHandler(), JetStreamErrorHandler.class);
             if (errorHandler != null) {

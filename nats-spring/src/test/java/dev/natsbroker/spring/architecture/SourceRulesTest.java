@@ -30,7 +30,6 @@ class SourceRulesTest {
             "core/connection/ExitWatch",
             "core/connection/Preparations",
             "service/EndpointStatistics",
-            "support/converter/SchemaWait",
             "transaction/ListenerAdvice");
 
     private static final int FILES_MAX = 40;

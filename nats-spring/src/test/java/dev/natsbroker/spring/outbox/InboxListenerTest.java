@@ -22,6 +22,7 @@ import io.cloudevents.core.builder.CloudEventBuilder;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
+import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -104,6 +106,62 @@ class InboxListenerTest extends OutboxFixture {
         }
     }
 
+    /** Its first five calls meet an outage after their inserts. */
+    record Pausing(JdbcTemplate jdbc, AtomicInteger calls) {
+        void insert(List<String> orders) throws ConnectException {
+            orders.forEach(order -> jdbc.update("INSERT INTO effects VALUES (?)", order));
+            if (calls.incrementAndGet() <= 5) {
+                throw new ConnectException("refused");
+            }
+        }
+    }
+
+    record PausingSingle(Pausing work) {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "billing",
+                inbox = "true",
+                maxAttempts = "1",
+                maxDeliver = "1",
+                pauseOn = ConnectException.class)
+        void bill(String order) throws ConnectException {
+            work.insert(List.of(order));
+        }
+    }
+
+    record PausingBatches(Pausing work) {
+        @JetStreamListener(
+                stream = "IN",
+                consumer = "billing",
+                inbox = "true",
+                batch = true,
+                batchSize = "4",
+                batchWait = "1h",
+                maxAttempts = "1",
+                maxDeliver = "1",
+                pauseOn = ConnectException.class)
+        void bill(List<String> orders) throws ConnectException {
+            work.insert(orders);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {PausingSingle.class, PausingBatches.class})
+    void shouldGiveEachCallOfAnOutageATransactionOfItsOwn(Class<?> listener) {
+        List<String> orders = List.of("tea", "milk", "coffee", "sugar");
+        orders.forEach(order -> publish(order, null));
+
+        try (ListenerContext context = start(listener)) {
+            await().until(() -> {
+                nats.clientTime().advance(Duration.ofMillis(100));
+                return effects().size() >= orders.size();
+            });
+            awaitAcknowledged();
+        }
+
+        assertThat(effects()).isEqualTo(orders);
+    }
+
     @BeforeEach
     void createInput() throws Exception {
         operator.execute("CREATE TABLE effects (name VARCHAR(100))");
@@ -121,6 +179,7 @@ class InboxListenerTest extends OutboxFixture {
             context.registerBean(Inbox.class, () -> new JdbcInbox(outbox));
             context.registerBean(JdbcTemplate.class, () -> new JdbcTemplate(pool));
             context.registerBean(AtomicBoolean.class, () -> new AtomicBoolean());
+            context.registerBean(Pausing.class, () -> new Pausing(new JdbcTemplate(pool), new AtomicInteger()));
             context.register(listener);
         });
     }

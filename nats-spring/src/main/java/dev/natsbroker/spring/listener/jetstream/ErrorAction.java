@@ -15,6 +15,14 @@ public sealed interface ErrorAction {
      */
     record Retry(Duration delay) implements ErrorAction {}
 
+    /**
+     * Treats the failure as an outage, as {@code pauseOn} does. The thread calls the handler with the message again, after a delay that doubles from
+     * 100 ms to 30 s. This uses up no attempt and no delivery, and the thread takes no other message meanwhile.
+     *
+     * @since 0.11.0
+     */
+    record Pause() implements ErrorAction {}
+
     /** Publishes the message to the dead letter subject. Without one, the failure is logged as an error and the message stays unacknowledged. */
     record DeadLetter() implements ErrorAction {}
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param batchWait maximum time from the first message of a batch until the batch is handled
  * @param progress whether the listener signals progress for messages that it holds
  * @param errorHandler handles failures
+ * @param pauseOn the exceptions that mean an outage, also as causes; see {@link ErrorAction.Pause}
  * @param deadLetterSubject subject of dead letters, in which {@code {stream}}, {@code {consumer}} and {@code {subject}} are replaced; null for
  *     none
  * @param skipsFailed whether the application has chosen to have no dead letters, so that a message is skipped after its last attempt
@@ -42,6 +43,7 @@ public record ListenerSettings(
         Duration batchWait,
         boolean progress,
         JetStreamErrorHandler errorHandler,
+        List<Class<? extends Throwable>> pauseOn,
         @Nullable String deadLetterSubject,
         boolean skipsFailed,
         List<String> coreResults,
@@ -58,6 +60,13 @@ public record ListenerSettings(
     /** Validates the value ranges. */
     public ListenerSettings {
         coreResults = List.copyOf(coreResults);
+        pauseOn = List.copyOf(pauseOn);
+        for (Class<?> type : pauseOn) { // the binding of a property does not check this
+            if (!Throwable.class.isAssignableFrom(type)) {
+                throw new IllegalArgumentException("Listener '" + id + "' is to pause on " + type.getName()
+                        + ", which is not an exception; name the classes of exceptions in pause-on");
+            }
+        }
         atLeast("Concurrency", concurrency, 1);
         atLeast("Prefetch", prefetch, concurrency);
         atLeast("Batch size", batchSize, 1);
@@ -94,6 +103,7 @@ public record ListenerSettings(
                 batchWait,
                 progress,
                 errorHandler,
+                pauseOn,
                 deadLetterSubject,
                 skipsFailed,
                 coreResults,
@@ -120,6 +130,7 @@ public record ListenerSettings(
         private Duration batchWait = Duration.ofMillis(50);
         private boolean progress = true;
         private JetStreamErrorHandler errorHandler = RetrySettings.DEFAULT;
+        private List<Class<? extends Throwable>> pauseOn = List.of();
         private @Nullable String deadLetterSubject;
         private List<String> coreResults = List.of();
         private Duration confirmTimeout = Duration.ofSeconds(5);
@@ -178,6 +189,17 @@ public record ListenerSettings(
         /** Sets the error handler; {@link RetrySettings#DEFAULT} if not set. */
         public Builder errorHandler(JetStreamErrorHandler value) {
             this.errorHandler = value;
+            return this;
+        }
+
+        /**
+         * Sets the exceptions that mean an outage, during which the listener waits; none if not set.
+         *
+         * @since 0.11.0
+         * @see ErrorAction.Pause
+         */
+        public Builder pauseOn(List<Class<? extends Throwable>> value) {
+            this.pauseOn = value;
             return this;
         }
 
@@ -250,6 +272,7 @@ public record ListenerSettings(
                     batchWait,
                     progress,
                     errorHandler,
+                    pauseOn,
                     skipsFailed ? null : deadLetterSubject,
                     skipsFailed,
                     coreResults,

@@ -4,8 +4,9 @@ import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown by a handler for a transient failure unrelated to the message, such as an unavailable server. The message is redelivered after the
- * listener's retry interval, without using up an attempt or invoking the error handler. Also recognized as the cause of another exception.
+ * Thrown by a handler for a transient failure that other messages may not have, such as one customer's unavailable server. The message is
+ * redelivered without using up an attempt or invoking the error handler. The delay is the listener's retry interval, and doubles with each delivery up
+ * to 30 seconds. Also recognized as the cause of another exception. For an outage that affects all messages, set {@code pauseOn} instead.
  *
  * @since 0.3.0
  */

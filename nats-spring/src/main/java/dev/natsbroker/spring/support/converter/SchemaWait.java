@@ -1,6 +1,8 @@
 package dev.natsbroker.spring.support.converter;
 
+import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.OneLineLogger;
+import dev.natsbroker.spring.Outage;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.apiguardian.api.API;
@@ -16,8 +18,6 @@ import org.slf4j.Logger;
 @API(status = API.Status.INTERNAL)
 public final class SchemaWait {
     private static final Logger log = OneLineLogger.of(SchemaWait.class);
-    private static final long PAUSE_MILLIS = 1_000;
-    private static final long STOP_CHECK_MILLIS = 50;
 
     /** Converts a payload, and passes it to the application. */
     @FunctionalInterface
@@ -47,30 +47,33 @@ public final class SchemaWait {
      * @param mayWait asked only during an outage; false ends the wait, as an interrupt does
      */
     public static <E extends Exception> void run(Call<E> call, BooleanSupplier mayWait) throws E {
+        Outage outage = null;
         while (true) {
             try {
                 call.run();
                 return;
             } catch (Exception e) {
-                if (!isIncoming(e) || !mayWait.getAsBoolean() || !pause(e, mayWait)) {
+                if (!isIncoming(e)) {
+                    throw e;
+                }
+                outage = outage == null ? begin(e) : outage;
+                if (!awaitNextCall(outage, mayWait)) {
                     throw e;
                 }
             }
         }
     }
 
-    private static boolean pause(Exception failure, BooleanSupplier mayWait) {
+    private static Outage begin(Exception failure) {
         log.warn(
                 "A message waits for its schema: {}",
                 Objects.requireNonNull(SchemaOutage.in(failure)).getMessage());
+        return new Outage(NatsClock.system());
+    }
+
+    private static boolean awaitNextCall(Outage outage, BooleanSupplier mayWait) {
         try {
-            for (long paused = 0; paused < PAUSE_MILLIS; paused += STOP_CHECK_MILLIS) {
-                Thread.sleep(STOP_CHECK_MILLIS);
-                if (!mayWait.getAsBoolean()) {
-                    return false;
-                }
-            }
-            return true;
+            return outage.awaitNextCall(mayWait);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

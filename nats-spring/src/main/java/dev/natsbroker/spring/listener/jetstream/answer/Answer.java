@@ -27,6 +27,9 @@ public sealed interface Answer {
 
     record Retry(Throwable failure, Duration delay) implements Answer {}
 
+    /** It gets no answer yet: its worker repeats the call. If that call has ended already, it gets the other answer. */
+    record Wait(Throwable cause, Answer withoutCall) implements Answer {}
+
     record Discard(String reason) implements Answer {}
 
     /** The message is terminated when a stream has stored its dead letter. It gets the other answer if nothing stores dead letters. */

@@ -3,8 +3,10 @@ package dev.natsbroker.spring.listener.jetstream.answer;
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.OneLineLogger;
+import dev.natsbroker.spring.Outage;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
+import dev.natsbroker.spring.listener.jetstream.answer.FailureLog.Consequence;
 import dev.natsbroker.spring.listener.jetstream.consumer.MessageKeyOrder;
 import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetter;
 import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetterPart;
@@ -75,7 +77,7 @@ public final class Answers {
         this.connection = connection;
         this.counters = counters;
         this.messages = messages;
-        this.unsent = new UnsentProblem(clock, retryInterval);
+        this.unsent = new UnsentProblem(clock);
     }
 
     public @Nullable String problem() {
@@ -170,13 +172,22 @@ public final class Answers {
     public void countFailure(Delivery delivery, Throwable failure) {
         counters.failed.increment();
         if (!delivery.isSettled() && failure.getCause() instanceof UnsentResultException reason) {
-            unsent.note(delivery, "result", reason);
+            unsent.note(delivery, "result", reason, delayForLater(delivery));
         }
     }
 
-    /** Uses up an attempt of the message, and returns how many it has had. */
-    public int countAttempt(Delivery delivery) {
-        return messages.countCall(delivery.message());
+    /** How many attempts the message has used up. */
+    public int attemptsOf(Delivery delivery) {
+        return messages.callsOf(delivery.message());
+    }
+
+    public void countAttempt(Delivery delivery) {
+        messages.countCall(delivery.message());
+    }
+
+    /** The delay of a retry that uses up no attempt. It follows the server's count, which all instances share. */
+    public Duration delayForLater(Delivery delivery) {
+        return Outage.delayAfter(delivery.deliveries(), retryInterval);
     }
 
     void succeeded(Message message) {
@@ -216,6 +227,7 @@ public final class Answers {
                     }
                 }
                 case Answer.Retry(Throwable failure, Duration delay) -> retry(delivery, failure, delay);
+                case Answer.Wait wait -> give(delivery, wait.withoutCall(), acks);
                 case Answer.Discard(String reason) -> {
                     log.info("Listener '{}' discards {}: {}", listener, delivery, reason);
                     end(delivery, reason);
@@ -231,15 +243,21 @@ public final class Answers {
     }
 
     private void retry(Delivery delivery, Throwable failure, Duration delay) {
-        log.warn(
-                "Listener '{}' failed on {} (delivery {}), which is redelivered after {}: {}",
-                listener,
-                delivery,
-                delivery.deliveries(),
-                delay,
-                failure.toString());
+        if (isNew(Consequence.RETRY, delivery, failure)) {
+            log.warn(
+                    "Listener '{}' failed on {} (delivery {}), which is redelivered after {}: {}",
+                    listener,
+                    delivery,
+                    delivery.deliveries(),
+                    delay,
+                    failure.toString());
+        }
         log.debug("Failure on {}", delivery, failure);
         delivery.nak(delay);
+    }
+
+    private boolean isNew(Consequence consequence, Delivery delivery, Throwable failure) {
+        return counters.failureLog.isNew(consequence, delivery, failure, clock.nanoTime());
     }
 
     private void end(Delivery delivery, String reason) {
@@ -281,24 +299,35 @@ public final class Answers {
 
     private void countDeadLetter(Delivery delivery, Throwable failure) {
         counters.deadLettered.increment();
-        log.error(
-                "Listener '{}' dead-lettered {} after delivery {}", listener, delivery, delivery.deliveries(), failure);
+        if (isNew(Consequence.DEAD_LETTER, delivery, failure)) {
+            log.error(
+                    "Listener '{}' dead-lettered {} after delivery {}",
+                    listener,
+                    delivery,
+                    delivery.deliveries(),
+                    failure);
+        } else {
+            log.debug("Listener '{}' has stored a dead letter of {}", listener, delivery, failure);
+        }
     }
 
+    /** Each message gets its line, which is all that remains of it. */
     private void skip(Delivery delivery, Throwable failure) {
         log.error(
-                "Listener '{}' gives up on {} after delivery {}; there is no dead letter subject, so it is not redelivered",
+                "Listener '{}' gives up on {} after delivery {}; there is no dead letter subject, so it is not redelivered: {}",
                 listener,
                 delivery,
                 delivery.deliveries(),
-                failure);
+                failure.toString(),
+                isNew(Consequence.SKIP, delivery, failure) ? failure : null);
         end(delivery, "failed: " + failure);
     }
 
     /** @param retryDelay null if the handler is not to receive the message again until the process restarts */
     private void leaveInStream(Delivery delivery, Throwable failure, @Nullable Duration retryDelay) {
         Duration delay = retryDelay == null ? FailedMessages.KEPT_DELAY : retryDelay;
-        if (messages.keep(delivery.message(), retryDelay == null ? failure : null, delay, clock)) {
+        if (messages.keep(delivery.message(), retryDelay == null ? failure : null, delay, clock)
+                && isNew(Consequence.KEEP, delivery, failure)) {
             log.error(
                     "Listener '{}' failed on {} in delivery {}. There is no dead letter subject, so it stays unacknowledged, and {}."
                             + " Remove the cause, set a dead letter subject, or delete the message",
@@ -321,12 +350,12 @@ public final class Answers {
                     listener,
                     delivery,
                     reason.getMessage(),
-                    failure);
+                    isNew(Consequence.SKIP, delivery, failure) ? failure : null);
             return;
         }
-        unsent.note(delivery, "dead letter", reason);
-        int tries = messages.countLetter(delivery.message(), failure);
-        if (tries == 1) {
+        unsent.note(delivery, "dead letter", reason, retryInterval);
+        messages.countLetter(delivery.message(), failure);
+        if (isNew(Consequence.UNSENT_DEAD_LETTER, delivery, failure)) {
             log.error(
                     "Listener '{}' gives up on {} after delivery {}, but its dead letter could not be published, "
                             + "which is tried again every {}: {}",
@@ -336,8 +365,6 @@ public final class Answers {
                     retryInterval,
                     reason.getMessage(),
                     failure);
-        } else if (Integer.bitCount(tries) == 1) { // log less and less often: there may be many, for days
-            log.warn("Dead letter of {} could not be published {} times: {}", delivery, tries, reason.getMessage());
         }
         log.debug("Dead letter of {} could not be published", delivery, reason);
         delivery.nak(retryInterval);

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /** The counters of a container. Thread-safe. */
 public final class Counters {
@@ -27,6 +28,11 @@ public final class Counters {
     public final AtomicBoolean hasWarnedOfRollback = new AtomicBoolean();
 
     public final AbortedTransactions.History transactions = new AbortedTransactions.History();
+
+    public final FailureLog failureLog = new FailureLog();
+
+    /** Gets the class of the exception before each wait for the end of an outage. */
+    public volatile Consumer<Class<?>> onWait = _ -> {};
 
     public Counters(ListenerCounters handled) {
         this.handled = handled;

@@ -5,6 +5,7 @@ import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.client.pull.PackedMessage;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.listener.ListenerCounters;
+import dev.natsbroker.spring.listener.jetstream.ErrorAction;
 import dev.natsbroker.spring.transaction.TransactionOutcomes;
 import io.nats.client.Message;
 import io.nats.client.support.JsonValue;
@@ -30,6 +31,9 @@ public non-sealed class Delivery implements Deliveries {
 
     /** The method of a listener class, once it is chosen. Used only by the worker. */
     public @Nullable Object method;
+
+    /** What is to follow from the failure of the current call, if that had to be known before its end. Used only by the worker. */
+    public @Nullable ErrorAction action;
 
     private final Message message;
     private final DeliverySettings settings;
@@ -419,6 +423,11 @@ public non-sealed class Delivery implements Deliveries {
     /** Whether the server would redeliver the message after a nak. */
     public boolean canGoBack() {
         return settings.acknowledged();
+    }
+
+    /** Whether the message would not be redelivered: there are no acknowledgements, or this is its last delivery. */
+    public boolean mustStay() {
+        return !canGoBack() || answers().isLast(this);
     }
 
     /** Naks the delivery, unless it is settled, so that the server redelivers it immediately to any instance. */

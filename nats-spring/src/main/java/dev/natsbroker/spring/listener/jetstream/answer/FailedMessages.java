@@ -77,6 +77,13 @@ public final class FailedMessages {
                 .calls;
     }
 
+    /** The number of handler failures so far. */
+    public int callsOf(Message message) {
+        synchronized (lock) {
+            return messages.getOrDefault(Id.of(message), Failed.NEVER).calls;
+        }
+    }
+
     /** Records a failure to publish the dead letter, the only step that remains; returns the number of such failures so far. */
     public int countLetter(Message message, Throwable cause) {
         return change(message, before -> new Failed(before.calls, cause, before.letters + 1, null)).letters;

@@ -14,19 +14,17 @@ public final class UnsentProblem {
     private record Problem(long sequence, String text, long deadline) {}
 
     private final NatsClock clock;
-    private final Duration lasts;
     private volatile @Nullable Problem last;
 
-    public UnsentProblem(NatsClock clock, Duration retryInterval) {
+    public UnsentProblem(NatsClock clock) {
         this.clock = clock;
-        this.lasts = retryInterval.plus(EXPIRY);
     }
 
     /** A failure at the first delivery is not reported, since an election can cause it. */
-    public void note(Delivery delivery, String what, Throwable reason) {
+    public void note(Delivery delivery, String what, Throwable reason, Duration delay) {
         if (delivery.deliveries() > 1) {
             String text = "It cannot publish the " + what + " of " + delivery + ", which waits: " + reason.getMessage();
-            last = new Problem(delivery.sequence(), text, clock.deadlineAfter(lasts));
+            last = new Problem(delivery.sequence(), text, clock.deadlineAfter(delay.plus(EXPIRY)));
         }
     }
 

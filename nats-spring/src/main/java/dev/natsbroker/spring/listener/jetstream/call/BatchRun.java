@@ -3,10 +3,10 @@ package dev.natsbroker.spring.listener.jetstream.call;
 import dev.natsbroker.spring.OneLineLogger;
 import dev.natsbroker.spring.listener.ListenerTimeoutException;
 import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
+import dev.natsbroker.spring.listener.jetstream.ErrorAction;
 import dev.natsbroker.spring.listener.jetstream.RetryLaterException;
 import dev.natsbroker.spring.listener.jetstream.answer.Batch;
 import dev.natsbroker.spring.listener.method.TerminalFailures;
-import dev.natsbroker.spring.support.converter.SchemaWait;
 import dev.natsbroker.spring.transaction.AbortedTransactions;
 import dev.natsbroker.spring.transaction.DatabaseFailures;
 import dev.natsbroker.spring.transaction.TransactionWatch;
@@ -47,6 +47,7 @@ final class BatchRun {
     private final Batch batch;
     private final AtomicBoolean hasWarnedOfRollback;
     private final AbortedTransactions aborted;
+    private final Outcomes outcomes;
 
     /** The parts that are still to be handled, as indexes, in the order of the stream. */
     private final Deque<List<Integer>> parts = new ArrayDeque<>();
@@ -58,11 +59,13 @@ final class BatchRun {
     private int failedAlone;
     private boolean hasSucceeded;
 
-    BatchRun(Link next, Batch batch, AtomicBoolean hasWarnedOfRollback, AbortedTransactions aborted) {
+    BatchRun(
+            Link next, Batch batch, AtomicBoolean hasWarnedOfRollback, AbortedTransactions aborted, Outcomes outcomes) {
         this.next = next;
         this.batch = batch;
         this.hasWarnedOfRollback = hasWarnedOfRollback;
         this.aborted = aborted;
+        this.outcomes = outcomes;
     }
 
     /** @throws BatchFailureException with the messages that have failed, unless one exception has failed them all */
@@ -98,12 +101,7 @@ final class BatchRun {
         } catch (RepeatedMessagesException e) {
             repeatWithout(part, 0, e.indexes());
         } catch (BatchFailureException e) {
-            if (SchemaWait.isIncoming(e) && some.first().answers().isOrdered()) {
-                // No message may overtake the one that lacks its schema.
-                failedAsWhole(part, e, transactions.hasRolledBack());
-            } else {
-                failedInPart(part, e, countHandled(e, some, transactions));
-            }
+            failedInPart(part, e, countHandled(e, some, transactions));
         } catch (Throwable e) { // including errors: the parts that have committed must be acknowledged
             if (e instanceof Exception && aborted.deservesRepeat(e)) {
                 parts.addFirst(part);
@@ -113,6 +111,22 @@ final class BatchRun {
         }
         if (some.first().isInterrupted()) {
             failRest(new InterruptedException("The listener is stopping"));
+        }
+        holdBackRest(part);
+    }
+
+    /** During an outage no message may overtake the one that has met it. */
+    private void holdBackRest(List<Integer> called) {
+        if (parts.stream().allMatch(List::isEmpty) || undivided.contains(called)) {
+            return;
+        }
+        for (int index : called) {
+            Throwable failure = failures.get(index);
+            if (failure != null && outcomes.holdsBack(batch, batch.all().get(index), failure)) {
+                parts.forEach(part -> part.forEach(rest -> batch.all().get(rest).action = new ErrorAction.Pause()));
+                failRest(failure);
+                return;
+            }
         }
     }
 
@@ -178,7 +192,9 @@ final class BatchRun {
     }
 
     private void failedAsWhole(List<Integer> part, Throwable failure, boolean mayDivide) {
-        if (TerminalFailures.contains(UNRELATED_TO_MESSAGES, failure) || DatabaseFailures.isOutage(failure)) {
+        if (TerminalFailures.contains(UNRELATED_TO_MESSAGES, failure)
+                || DatabaseFailures.isOutage(failure)
+                || outcomes.isNamedOutage(failure)) {
             fail(part, failure);
             failRest(failure);
         } else if (!mayDivide || part.size() == 1) {

@@ -12,23 +12,21 @@ import dev.natsbroker.spring.listener.jetstream.answer.Deliveries;
 import dev.natsbroker.spring.listener.jetstream.answer.Delivery;
 import dev.natsbroker.spring.listener.jetstream.decide.Outcome;
 import dev.natsbroker.spring.listener.jetstream.decide.Stop;
-import dev.natsbroker.spring.support.converter.SchemaWait;
 import dev.natsbroker.spring.transaction.AbortedTransactions;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /** All that surrounds the handler of a listener, as one ordered chain. Owned by a worker's thread, unless a method says otherwise. */
 public final class CallChain {
     private final Counters counters;
-    private final Supplier<Stop> stop;
     private final ScopedValue.Carrier asHandler;
     private final AbortedTransactions aborted;
     private final Outcomes outcomes;
     private final Link first;
 
     private ThreadContext context = ThreadContext.EMPTY;
-    private volatile boolean hasWaitedForSchema;
 
     public CallChain(
             ListenerSettings settings,
@@ -38,7 +36,6 @@ public final class CallChain {
             Acknowledgements acks,
             Supplier<Stop> stop) {
         this.counters = counters;
-        this.stop = stop;
         this.asHandler = CurrentHandler.of(observer.container());
         this.aborted = new AbortedTransactions(settings.id(), counters.transactions);
         this.outcomes = new Outcomes(settings, counters, acks, stop, asHandler);
@@ -47,7 +44,6 @@ public final class CallChain {
         Link link = handlers.link();
         link = handlers.interceptors() == null ? link : intercepted(link, handlers.interceptors());
         link = Interrupts.around(link);
-        link = waitingForSchema(link);
         link = checkingTransactions(link);
         link = observer.around(link, outcomes::ended);
         link = followingPublishes(link);
@@ -81,7 +77,7 @@ public final class CallChain {
         if (outcome instanceof Outcome.Failed) {
             counters.handled.countReceived();
         }
-        outcomes.report(delivery, outcome);
+        outcomes.reportWithoutCall(delivery, outcome);
         outcomes.followPublishes(); // those of the error handler
         context.restore();
     }
@@ -89,7 +85,6 @@ public final class CallChain {
     private Link restoringContext(Link next) {
         return deliveries -> {
             next.call(deliveries);
-            hasWaitedForSchema = false;
             context.restore();
         };
     }
@@ -106,7 +101,7 @@ public final class CallChain {
         return deliveries -> {
             switch (deliveries) {
                 case Delivery one -> callAtMostTwice(next, one);
-                case Batch batch -> new BatchRun(next, batch, counters.hasWarnedOfRollback, aborted).run();
+                case Batch batch -> new BatchRun(next, batch, counters.hasWarnedOfRollback, aborted, outcomes).run();
             }
         };
     }
@@ -140,24 +135,9 @@ public final class CallChain {
         };
     }
 
-    private Link waitingForSchema(Link next) {
-        return deliveries -> SchemaWait.run(
-                () -> next.call(deliveries), () -> deliveries.all().stream().anyMatch(this::mayWaitForSchema));
-    }
-
-    /** A message waits in place if a nak is not possible, or would use up one of its deliveries. */
-    private boolean mayWaitForSchema(Delivery delivery) {
-        boolean waits =
-                (!delivery.canGoBack() || delivery.answers().areDeliveriesLimited()) && stop.get() == Stop.NOT_BEGUN;
-        if (waits) {
-            hasWaitedForSchema = true;
-        }
-        return waits;
-    }
-
-    /** Whether the current call has had to wait for a schema. For any thread. */
-    public boolean hasWaitedForSchema() {
-        return hasWaitedForSchema;
+    /** What the last call has left without an answer because of an outage; null if nothing. */
+    public @Nullable Paused takePaused() {
+        return outcomes.takePaused();
     }
 
     /** The deliveries that wait for the publishes of their calls. For any thread. */

@@ -6,6 +6,7 @@ import dev.natsbroker.spring.listener.jetstream.BatchFailureException;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
 import dev.natsbroker.spring.listener.jetstream.answer.Acknowledgements;
 import dev.natsbroker.spring.listener.jetstream.answer.Answer;
+import dev.natsbroker.spring.listener.jetstream.answer.Batch;
 import dev.natsbroker.spring.listener.jetstream.answer.Counters;
 import dev.natsbroker.spring.listener.jetstream.answer.Deliveries;
 import dev.natsbroker.spring.listener.jetstream.answer.Delivery;
@@ -38,6 +39,8 @@ final class Outcomes {
 
     /** The deliveries of the current call that have succeeded, unless one of its publishes fails. */
     private final List<Delivery> published = new ArrayList<>();
+
+    private @Nullable Paused paused;
 
     Outcomes(
             ListenerSettings settings,
@@ -89,23 +92,55 @@ final class Outcomes {
         }
     }
 
-    void report(Delivery delivery, Outcome outcome) {
+    private void report(Delivery delivery, Outcome outcome) {
+        Answer answer = decideInOrder(delivery, outcome);
+        if (answer instanceof Answer.Wait wait) {
+            paused = paused == null ? new Paused(new ArrayList<>(), wait.cause()) : paused;
+            paused.deliveries().add(delivery);
+        } else {
+            delivery.answers().give(delivery, answer, acknowledge);
+        }
+    }
+
+    void reportWithoutCall(Delivery delivery, Outcome outcome) {
+        delivery.answers().give(delivery, decideInOrder(delivery, outcome), acknowledge);
+    }
+
+    @Nullable
+    Paused takePaused() {
+        Paused taken = paused;
+        paused = null;
+        return taken;
+    }
+
+    private Answer decideInOrder(Delivery delivery, Outcome outcome) {
         if (outcome instanceof Outcome.Failed) {
             Thread.interrupted(); // the flag would fail the nak or the dead letter, and end this worker
             acks.send(); // so that a nak or a dead letter does not overtake them
         }
-        answer(delivery, outcome, acknowledge);
+        return decide(delivery, outcome);
     }
 
     /** For any thread. */
-    private void answer(Delivery delivery, Outcome outcome, Consumer<Delivery> toAcknowledge) {
+    private Answer decide(Delivery delivery, Outcome outcome) {
         if (outcome instanceof Outcome.Failed) {
             counters.handled.countFailed();
             if (stop.get() != Stop.INTERRUPTING) {
                 delivery.answers().checkLimit(delivery);
             }
         }
-        delivery.answers().give(delivery, decision.answerTo(outcome, delivery, stop.get()), toAcknowledge);
+        return decision.answerTo(outcome, delivery, stop.get());
+    }
+
+    /** Whether the application has named this failure as an outage. */
+    boolean isNamedOutage(Throwable failure) {
+        return decision.isNamedOutage(failure);
+    }
+
+    /** Whether the rest of a batch has to wait with this message, which has failed. */
+    boolean holdsBack(Batch batch, Delivery delivery, Throwable failure) {
+        delivery.answers().checkLimit(delivery);
+        return decision.holdsBack(batch, delivery, failure, stop.get());
     }
 
     /** Ends the collection of a call's publishes. Its successes get their outcome from those. */
@@ -127,7 +162,7 @@ final class Outcomes {
 
     private void answerLater(List<Delivery> deliveries, Outcome outcome) {
         List<Delivery> succeeded = new ArrayList<>();
-        deliveries.forEach(delivery -> answer(delivery, outcome, succeeded::add));
+        deliveries.forEach(delivery -> delivery.answers().give(delivery, decide(delivery, outcome), succeeded::add));
         acks.sendAtOnce(succeeded);
     }
 

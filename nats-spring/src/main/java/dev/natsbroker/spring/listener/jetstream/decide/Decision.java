@@ -7,12 +7,16 @@ import dev.natsbroker.spring.listener.jetstream.RetryLaterException;
 import dev.natsbroker.spring.listener.jetstream.WrongPartitionException;
 import dev.natsbroker.spring.listener.jetstream.answer.Answer;
 import dev.natsbroker.spring.listener.jetstream.answer.Answers;
+import dev.natsbroker.spring.listener.jetstream.answer.Batch;
 import dev.natsbroker.spring.listener.jetstream.answer.Delivery;
 import dev.natsbroker.spring.listener.method.TerminalFailures;
 import dev.natsbroker.spring.support.CopiedHeaders;
+import dev.natsbroker.spring.support.converter.SchemaOutage;
 import dev.natsbroker.spring.support.converter.SchemaWait;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** The whole rule by which a listener answers. It counts failures and asks the error handler, but sends nothing. Thread-safe. */
@@ -21,9 +25,11 @@ public final class Decision {
     private static final List<Class<? extends Throwable>> RETRY_LATER = List.of(RetryLaterException.class);
 
     private final ListenerSettings settings;
+    private final OutageRule outages;
 
     public Decision(ListenerSettings settings) {
         this.settings = settings;
+        this.outages = new OutageRule(settings);
     }
 
     public Answer answerTo(Outcome outcome, Delivery delivery, Stop stop) {
@@ -40,11 +46,33 @@ public final class Decision {
         };
     }
 
+    /** Whether the application has named this failure in {@code pauseOn}. */
+    public boolean isNamedOutage(Throwable failure) {
+        return outages.namedIn(failure) != null;
+    }
+
+    /**
+     * Whether the rest of a batch has to wait with a message that has failed. The error handler is asked now, and not again for the answer. At a
+     * stop, messages that would be lost get their calls.
+     */
+    public boolean holdsBack(Batch batch, Delivery delivery, Throwable failure, Stop stop) {
+        boolean mayWait = stop == Stop.NOT_BEGUN
+                || delivery.answers().isOrdered()
+                || batch.all().stream().noneMatch(Delivery::mustStay);
+        if (!mayWait || delivery.isSettled()) {
+            return false;
+        }
+        delivery.action = actionFor(delivery, failure);
+        return delivery.action instanceof ErrorAction.Pause;
+    }
+
     private Answer afterFailure(Delivery delivery, Throwable failure, Stop stop) {
         Answers consumer = delivery.answers();
+        ErrorAction chosen = delivery.action;
+        delivery.action = null;
         // Interrupted code rarely throws an InterruptedException, so the type of the failure says nothing.
         boolean isInterrupted = stop == Stop.INTERRUPTING;
-        if (consumer.isOrdered() && (isInterrupted || (stop == Stop.WAITING && SchemaWait.isIncoming(failure)))) {
+        if (consumer.isOrdered() && (isInterrupted || (stop == Stop.WAITING && outageIn(delivery, failure) != null))) {
             return new Answer.LeaveForNextStart();
         }
         if (isInterrupted && delivery.canGoBack()) {
@@ -54,33 +82,64 @@ public final class Decision {
         if (delivery.isSettled()) {
             return new Answer.None(failure);
         }
-        return switch (actionFor(delivery, failure)) {
+        return switch (chosen == null ? actionFor(delivery, failure) : chosen) {
             case ErrorAction.Retry(Duration delay) -> new Answer.Retry(failure, delay);
+            case ErrorAction.Pause _ -> pause(delivery, failure, stop);
             case ErrorAction.Discard(String reason) -> new Answer.Discard(reason);
             case ErrorAction.DeadLetter _ -> giveUp(delivery, failure);
         };
     }
 
+    /** A message waits for its schema in place only if a nak is not possible, or would use up one of its deliveries. */
+    private @Nullable Throwable outageIn(Delivery delivery, Throwable failure) {
+        boolean waitsForSchema = SchemaWait.isIncoming(failure)
+                && (!delivery.canGoBack() || delivery.answers().areDeliveriesLimited());
+        return waitsForSchema ? SchemaOutage.in(failure) : outages.namedIn(failure);
+    }
+
     private ErrorAction actionFor(Delivery delivery, Throwable failure) {
+        if (outageIn(delivery, failure) != null) {
+            return new ErrorAction.Pause();
+        }
         if (!delivery.canGoBack()) {
             return new ErrorAction.DeadLetter();
         }
+        if (TerminalFailures.contains(RETRY_LATER, failure)) {
+            return withinLimit(
+                    delivery, new ErrorAction.Retry(delivery.answers().delayForLater(delivery)));
+        }
+        ErrorAction action = askHandler(delivery, failure);
+        if (!(action instanceof ErrorAction.Pause)) {
+            delivery.answers().countAttempt(delivery);
+        }
+        return action;
+    }
+
+    private ErrorAction askHandler(Delivery delivery, Throwable failure) {
         try {
-            ErrorAction action = TerminalFailures.contains(RETRY_LATER, failure)
-                    ? new ErrorAction.Retry(settings.retryInterval())
-                    : settings.errorHandler()
-                            .onFailure(
-                                    CopiedHeaders.mark(delivery.message()),
-                                    failure,
-                                    delivery.answers().countAttempt(delivery));
-            boolean givesUp = action == null
-                    || (action instanceof ErrorAction.Retry
-                            && delivery.answers().isLast(delivery));
-            return givesUp ? new ErrorAction.DeadLetter() : action;
+            long attempts = delivery.answers().attemptsOf(delivery) + 1L;
+            ErrorAction action =
+                    settings.errorHandler().onFailure(CopiedHeaders.mark(delivery.message()), failure, attempts);
+            return withinLimit(delivery, action);
         } catch (Throwable e) { // including errors: the thread must survive
             log.error("The error handler of listener '{}' failed on {}", settings.id(), delivery, e);
             return new ErrorAction.Retry(settings.retryInterval());
         }
+    }
+
+    private static ErrorAction withinLimit(Delivery delivery, @Nullable ErrorAction action) {
+        return action == null || (action instanceof ErrorAction.Retry && delivery.mustStay())
+                ? new ErrorAction.DeadLetter()
+                : action;
+    }
+
+    private Answer pause(Delivery delivery, Throwable failure, Stop stop) {
+        Answer withoutCall = delivery.mustStay()
+                ? giveUp(delivery, failure)
+                : new Answer.Retry(failure, delivery.answers().delayForLater(delivery));
+        return stop != Stop.NOT_BEGUN && delivery.mustStay()
+                ? withoutCall
+                : new Answer.Wait(Objects.requireNonNullElse(outageIn(delivery, failure), failure), withoutCall);
     }
 
     private Answer giveUp(Delivery delivery, Throwable failure) {

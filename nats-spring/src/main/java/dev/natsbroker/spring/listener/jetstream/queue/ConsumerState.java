@@ -120,11 +120,6 @@ public final class ConsumerState implements HeldPack.Receiver<ListenerDelivery> 
         return rules.admitAll(messages);
     }
 
-    /** Whether the message would not be redelivered: there are no acknowledgements, or this is its last delivery. */
-    boolean mustStay(ListenerDelivery delivery) {
-        return !deliverySettings.acknowledged() || answers.isLast(delivery);
-    }
-
     /** Keeps a delivery for {@link #giveBack}. */
     void park(ListenerDelivery delivery) {
         parked.add(delivery);
@@ -135,7 +130,7 @@ public final class ConsumerState implements HeldPack.Receiver<ListenerDelivery> 
         admission = Admission.CLOSED;
         List<ListenerDelivery> lost = new ArrayList<>();
         for (ListenerDelivery delivery = parked.poll(); delivery != null; delivery = parked.poll()) {
-            if (mustStay(delivery)) {
+            if (delivery.mustStay()) {
                 lost.add(delivery);
             }
             delivery.giveBack();

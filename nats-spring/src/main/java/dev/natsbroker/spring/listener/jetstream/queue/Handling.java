@@ -24,6 +24,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -80,20 +81,24 @@ public final class Handling {
         for (int i = 0; i < settings.concurrency(); i++) {
             workers.add(new Worker(parts, queue, filling, handlers, this));
         }
-        this.watches = workers.stream()
-                .map(worker -> new WorkerWatch(worker::newestHeld))
-                .toList();
+        this.watches =
+                workers.stream().map(worker -> new WorkerWatch(worker::work)).toList();
     }
 
     public void start() {
         workers.forEach(executor::execute);
     }
 
-    /** Starts holding the messages of a consumer, including queued ones, unless they {@linkplain ConsumerState#mustStay must be handled here}. */
+    /** Starts holding the messages of a consumer, including queued ones, unless they {@linkplain Delivery#mustStay must be handled here}. */
     public void hold(ConsumerState consumer) {
         synchronized (admission) {
             consumer.moveTo(Admission.HOLDING);
-            queue.removeIf(delivery -> delivery.consumer() == consumer && !consumer.mustStay(delivery))
+            for (Worker worker : workers) { // first, because a server may redeliver in the order of the naks
+                List<ListenerDelivery> waiting = worker.outage().takeBack(consumer);
+                counters.inFlight.addAndGet(waiting.size()); // their worker releases them too
+                waiting.forEach(consumer::park);
+            }
+            queue.removeIf(delivery -> delivery.consumer() == consumer && !delivery.mustStay())
                     .forEach(consumer::park);
         }
     }
@@ -101,7 +106,7 @@ public final class Handling {
     private void park(ConsumerState consumer, List<ListenerDelivery> deliveries) {
         List<ListenerDelivery> staying = new ArrayList<>();
         for (ListenerDelivery delivery : deliveries) {
-            if (consumer.mustStay(delivery)) {
+            if (delivery.mustStay()) {
                 staying.add(delivery);
             } else {
                 consumer.park(delivery);
@@ -213,9 +218,12 @@ public final class Handling {
                 .orElse(Instant.MAX);
     }
 
-    /** Whether a schema has held up a worker. An ack wait that ended meanwhile would use up a delivery. */
-    public boolean isHeldUpBySchema() {
-        return workers.stream().anyMatch(Worker::hasWaitedForSchema);
+    /** The longest of the workers' waits for the end of an outage; null if none waits. */
+    public @Nullable ListenerWait longestWait() {
+        return workers.stream()
+                .flatMap(worker -> Stream.ofNullable(worker.outage().state()))
+                .min(Comparator.comparing(wait -> wait.outage().since()))
+                .orElse(null);
     }
 
     /** Signals progress for all held messages whose last signal is older than {@code interval}. */

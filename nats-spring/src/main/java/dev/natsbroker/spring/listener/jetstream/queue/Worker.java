@@ -9,7 +9,9 @@ import dev.natsbroker.spring.listener.jetstream.answer.Delivery;
 import dev.natsbroker.spring.listener.jetstream.answer.SlicedBatch;
 import dev.natsbroker.spring.listener.jetstream.call.CallChain;
 import dev.natsbroker.spring.listener.jetstream.call.Handlers;
+import dev.natsbroker.spring.listener.jetstream.call.Paused;
 import dev.natsbroker.spring.listener.jetstream.decide.Outcome;
+import dev.natsbroker.spring.listener.jetstream.decide.Stop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -28,6 +30,7 @@ final class Worker implements Runnable {
     private final Handling owner;
     private final Acknowledgements acks;
     private final CallChain chain;
+    private final OutageWait outage;
 
     /** The deliveries of the batch, as they were taken from the queue; added by the worker, read by the thread that signals progress. */
     private final Queue<List<ListenerDelivery>> current = new ConcurrentLinkedQueue<>();
@@ -51,6 +54,7 @@ final class Worker implements Runnable {
         this.owner = owner;
         this.acks = new Acknowledgements(settings, takesBatches, parts.scheduler());
         this.chain = new CallChain(settings, handlers, parts.observer(), parts.counters(), acks, owner::stopState);
+        this.outage = new OutageWait(parts, owner::stopState);
     }
 
     /** Calls {@code action} for each delivery in progress or not yet acknowledged. May be called by any thread. */
@@ -63,8 +67,17 @@ final class Worker implements Runnable {
         chain.publishing().forEach(action);
     }
 
+    OutageWait outage() {
+        return outage;
+    }
+
+    /** An object that stays the same while the worker is busy with one call; null while it has nothing to do. */
     @Nullable
-    ListenerDelivery newestHeld() {
+    Object work() {
+        ListenerWait repeated = outage.state();
+        if (repeated != null) {
+            return outage.isWaiting() ? null : repeated;
+        }
         ListenerDelivery newest = single;
         for (List<ListenerDelivery> taken : current) {
             newest = taken.get(taken.size() - 1);
@@ -152,7 +165,37 @@ final class Worker implements Runnable {
     private void call(ListenerDelivery delivery) {
         if (!isKeptFromHandler(delivery)) {
             chain.call(delivery);
+            repeatDuringOutage();
         }
+    }
+
+    /** Calls the handler again with the deliveries that have met an outage, until each has another outcome or has gone back to the server. */
+    private void repeatDuringOutage() {
+        Paused paused = chain.takePaused();
+        if (paused == null) {
+            return;
+        }
+        try {
+            for (; paused != null; paused = chain.takePaused()) {
+                acks.sendAll();
+                List<ListenerDelivery> again = outage.await(paused);
+                again.removeIf(this::isKeptFromRepeat);
+                if (!again.isEmpty()) {
+                    chain.call(takesBatches ? new Batch(again) : again.getFirst());
+                }
+            }
+        } finally {
+            outage.end();
+        }
+    }
+
+    /** At a stop, a message that would be lost gets a last call. */
+    private boolean isKeptFromRepeat(ListenerDelivery delivery) {
+        if (owner.stopState() != Stop.NOT_BEGUN && delivery.answers().isOrdered()) {
+            chain.skip(delivery, new Outcome.Behind());
+            return true;
+        }
+        return isKeptFromHandler(delivery);
     }
 
     /** Answers a message that is not admitted; returns whether it was one. */
@@ -162,11 +205,6 @@ final class Worker implements Runnable {
             chain.skip(delivery, objection);
         }
         return objection != null;
-    }
-
-    /** Whether the current call has had to wait for a schema. May be called by any thread. */
-    boolean hasWaitedForSchema() {
-        return chain.hasWaitedForSchema();
     }
 
     private void handleBatches() throws InterruptedException {
@@ -205,6 +243,7 @@ final class Worker implements Runnable {
             }
             if (!deliveries.isEmpty()) {
                 chain.call(new Batch(deliveries));
+                repeatDuringOutage();
             }
         } finally {
             acknowledgeTogether();

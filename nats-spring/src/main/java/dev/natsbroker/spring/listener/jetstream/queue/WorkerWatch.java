@@ -1,26 +1,25 @@
 package dev.natsbroker.spring.listener.jetstream.queue;
 
-import dev.natsbroker.spring.listener.jetstream.answer.Delivery;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out how long a worker has been at one delivery by looking at it on each tick, which costs nothing per message. Thread-safe. */
 public final class WorkerWatch {
-    private final Supplier<@Nullable Delivery> newestHeld;
+    private final Supplier<@Nullable Object> newestHeld;
 
     /** Used by the ticks only, like the next. */
-    private @Nullable Delivery newestBefore;
+    private @Nullable Object newestBefore;
 
     private long sinceNanos;
     private volatile Duration busy = Duration.ZERO;
 
-    public WorkerWatch(Supplier<@Nullable Delivery> newestHeld) {
+    public WorkerWatch(Supplier<@Nullable Object> newestHeld) {
         this.newestHeld = newestHeld;
     }
 
     public void tick(long nowNanos) {
-        Delivery newest = newestHeld.get();
+        Object newest = newestHeld.get();
         if (newest == null || newest != newestBefore) {
             sinceNanos = nowNanos;
         }

@@ -17,6 +17,7 @@ import dev.natsbroker.spring.listener.jetstream.consumer.ListenerConsumer;
 import dev.natsbroker.spring.listener.jetstream.partition.PartitionRules;
 import dev.natsbroker.spring.listener.jetstream.queue.Handling;
 import dev.natsbroker.spring.listener.jetstream.queue.ListenerParts;
+import dev.natsbroker.spring.listener.jetstream.queue.ListenerWait;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.api.AckPolicy;
@@ -177,6 +178,7 @@ final class JetStreamConsumption {
         stopped.countDown();
         feeds.stop();
         handling.stop(limit);
+        counters.failureLog.reportAll(settings.id());
         synchronized (lock) {
             cancelTicks();
         }
@@ -212,7 +214,9 @@ final class JetStreamConsumption {
         try {
             long now = clock.nanoTime();
             handling.watchWorkers(now);
-            if (settings.progress() || handling.isHeldUpBySchema()) {
+            counters.failureLog.report(settings.id(), now);
+            // An ack wait that ended during an outage would use up a delivery.
+            if (settings.progress() || handling.longestWait() != null) {
                 handling.signalProgress(now, ackWait.dividedBy(3));
             }
             feeds.tick(now);
@@ -233,6 +237,11 @@ final class JetStreamConsumption {
     /** How long the oldest running call has taken; the wait for a batch to fill does not count. */
     Duration longestCall() {
         return handling.longestDelivery().minus(batches ? settings.batchWait() : Duration.ZERO);
+    }
+
+    @Nullable
+    ListenerWait longestWait() {
+        return handling.longestWait();
     }
 
     Instant oldestHeld() {

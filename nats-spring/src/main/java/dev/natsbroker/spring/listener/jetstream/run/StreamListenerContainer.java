@@ -25,6 +25,7 @@ import dev.natsbroker.spring.listener.jetstream.lag.LagQueries;
 import dev.natsbroker.spring.listener.jetstream.lag.ListenerLag;
 import dev.natsbroker.spring.listener.jetstream.partition.StreamFinder;
 import dev.natsbroker.spring.listener.jetstream.queue.ListenerParts;
+import dev.natsbroker.spring.listener.jetstream.queue.ListenerWait;
 import dev.natsbroker.spring.partition.Partitioning;
 import dev.natsbroker.spring.topology.OtherListeners;
 import io.nats.client.Connection;
@@ -40,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -368,6 +370,17 @@ public final class StreamListenerContainer extends JetStreamListenerContainer {
     /** The messages that stay unacknowledged after their attempts, as far as this instance has received them lately. */
     public long countKept() {
         return failedMessages.countKept(stream -> true, getConnectionFactory().getClock());
+    }
+
+    /** The longest of its threads' waits for the end of an outage; null if none waits. */
+    public @Nullable ListenerWait getWait() {
+        JetStreamConsumption running = consumption;
+        return running == null ? null : running.longestWait();
+    }
+
+    /** Sets what gets the class of the exception before each such wait, on the thread that waits. */
+    public void onWait(Consumer<Class<?>> action) {
+        numbers.onWait = action;
     }
 
     @Override
