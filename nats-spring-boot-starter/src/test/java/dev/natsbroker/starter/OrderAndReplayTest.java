@@ -92,8 +92,8 @@ class OrderAndReplayTest {
                 retryDelay = "1h",
                 retryMaxDelay = "1h")
         @JetStreamListener(id = "one", stream = STREAM, consumer = "shared", subjects = "keyed.shared")
-        @JetStreamListener(id = "two", stream = STREAM, consumer = "shared", subjects = "keyed.shared")
-        @JetStreamListener(id = "busy", stream = STREAM, consumer = "busy", subjects = "keyed.busy")
+        @JetStreamListener(id = "two", stream = STREAM, consumer = "shared", subjects = "keyed.shared", prefetch = "3")
+        @JetStreamListener(id = "busy", stream = STREAM, consumer = "busy", subjects = "keyed.busy", prefetch = "3")
         @JetStreamListener(
                 id = "new",
                 stream = STREAM,

@@ -21,7 +21,7 @@ public class JetStreamListenerProperties {
     /** Dead letter subject. Supports the placeholders {stream}, {consumer} and {subject}. Without one, failed messages stay unacknowledged; none skips them. */
     private @Nullable String deadLetterSubject;
 
-    /** Maximum number of messages held by a listener. */
+    /** Maximum number of messages held by a listener. By default, about as many as it handles in one second. */
     private @Nullable Integer prefetch;
 
     /** Time after which the server redelivers an unacknowledged message. Applies to new consumers. */

@@ -28,7 +28,7 @@ import org.springframework.util.ReflectionUtils;
  * @param orderBy Key whose messages are handled one at a time and in order.
  * @param typeHeader Header that has the type of a message, for a listener class.
  * @param inbox Whether each message takes effect once, in a database transaction.
- * @param prefetch Maximum number of messages held by the listener.
+ * @param prefetch Maximum number of messages held by the listener. By default, about as many as it handles in one second.
  * @param batchSize Maximum batch size.
  * @param batchWait Maximum time to wait for a batch to fill.
  * @param deliverPolicy Position in the stream at which a new consumer starts.

@@ -83,7 +83,7 @@ public @interface JetStreamListener {
      */
     String inbox() default "";
 
-    /** Maximum number of messages that the listener holds; use 1 for long-running work, so that no message is queued locally. */
+    /** Maximum number of messages that the listener holds; if not set, about as many as it handles in one second. */
     String prefetch() default "";
 
     /** Whether the method receives batches. */

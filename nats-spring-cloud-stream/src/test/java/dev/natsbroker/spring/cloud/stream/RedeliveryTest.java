@@ -83,6 +83,7 @@ class RedeliveryTest {
         // given
         properties.setBackOffInitialInterval(200);
         properties.setBackOffMaxInterval(200);
+        properties.getExtension().setPrefetch(2);
         CountDownLatch bothSent = new CountDownLatch(1);
         handle("redelivered", message -> {
             boolean again = message.getHeaders().get(NatsHeaders.DELIVERY, Long.class) > 1;

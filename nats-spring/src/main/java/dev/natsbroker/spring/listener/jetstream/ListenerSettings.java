@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param id name of the listener, for logs and threads
  * @param ackMode the acknowledgement mode
  * @param concurrency threads that handle messages; messages stay in order only with 1
- * @param prefetch maximum number of messages that the listener holds, including those being processed; at least the concurrency
+ * @param prefetch maximum number of messages that the listener holds, including those being processed; at least the concurrency. If the builder
+ *     was given none, a listener that pulls holds about one second of its work instead
  * @param batchSize maximum batch size, for batch handlers and {@link AckMode#BATCH}
  * @param batchWait maximum time from the first message of a batch until the batch is handled
  * @param progress whether the listener signals progress for messages that it holds
@@ -156,7 +157,7 @@ public record ListenerSettings(
             return this;
         }
 
-        /** Sets the maximum number of messages that the listener holds; if not set, 500, or more if a batch of the size that is set needs it in each thread. */
+        /** Sets the maximum number of messages that the listener holds; if not set, about as many as it handles in one second. */
         public Builder prefetch(int value) {
             this.prefetch = value;
             return this;
@@ -255,6 +256,7 @@ public record ListenerSettings(
             return this;
         }
 
+        /** Limits only a push consumer without acknowledgements, and the {@code max_ack_pending} of a new consumer. */
         private int defaultPrefetch() {
             long batches = batchSize == null ? 0 : (long) batchSize * concurrency;
             return (int) Math.min(Integer.MAX_VALUE, Math.max(DEFAULT_PREFETCH, batches));

@@ -26,7 +26,12 @@ class CapacityTest {
                 .concurrency(concurrency)
                 .build();
 
-        assertThat(new Capacity(settings.prefetch(), settings.concurrency(), settings.batchSize(), new AtomicInteger())
+        assertThat(new Capacity(
+                                settings.prefetch(),
+                                settings.concurrency(),
+                                settings.batchSize(),
+                                new AtomicInteger(),
+                                null)
                         .threshold())
                 .isEqualTo(threshold);
     }

@@ -208,14 +208,19 @@ final class JetStreamFixture implements AfterEachCallback {
 
     StreamListenerContainer startBatch(
             ConsumerSettings.Builder consumer, ListenerSettings.Builder settings, JetStreamBatchHandler handler) {
-        StreamListenerContainer container = stopLater(new StreamListenerContainer(
+        StreamListenerContainer container = batchContainer(consumer, settings, handler);
+        container.start();
+        return container;
+    }
+
+    StreamListenerContainer batchContainer(
+            ConsumerSettings.Builder consumer, ListenerSettings.Builder settings, JetStreamBatchHandler handler) {
+        return stopLater(new StreamListenerContainer(
                 nats.connectionFactory(),
                 consumer.build(),
                 settings.build(),
                 true,
                 new Handlers(null, handler, null, null, null)));
-        container.start();
-        return container;
     }
 
     private StreamListenerContainer stopLater(StreamListenerContainer container) {

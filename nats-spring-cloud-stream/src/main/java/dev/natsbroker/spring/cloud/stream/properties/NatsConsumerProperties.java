@@ -38,7 +38,7 @@ public class NatsConsumerProperties {
     /** By what messages are ordered: 'key' for their keys, or a placeholder of the destination. */
     private @Nullable String orderBy;
 
-    /** Maximum number of messages held by an instance. */
+    /** Maximum number of messages held by an instance. By default, about as many as it handles in one second. */
     private @Nullable Integer prefetch;
 
     /** Maximum size of a batch in batch mode. */

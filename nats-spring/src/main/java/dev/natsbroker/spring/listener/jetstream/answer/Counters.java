@@ -40,4 +40,7 @@ public final class Counters {
 
     /** Deliveries that are queued or being processed; a source checks this before it requests more. */
     public final AtomicInteger inFlight = new AtomicInteger();
+
+    /** Deliveries that the workers are done with, whatever their outcome; counted before they leave {@link #inFlight}. */
+    public final LongAdder finished = new LongAdder();
 }

@@ -49,7 +49,7 @@ public final class Handling {
     private final List<WorkerWatch> watches;
     private final CountDownLatch ended;
 
-    /** Without acknowledgements, this is the only bound on the queue. */
+    /** Without acknowledgements, this is the only bound on the queue of a push consumer. */
     private final @Nullable Room room;
 
     /** Whether a rejected message will be received again. */
@@ -71,7 +71,8 @@ public final class Handling {
         this.clock = parts.clock();
         this.queue = new DeliveryQueue<>(clock);
         this.onReleased = onReleased;
-        this.room = acknowledged ? null : new Room(settings.prefetch());
+        boolean sourceSetsLimit = parts.hasDefaultPrefetch() && parts.consumer().mode() != DeliveryMode.PUSH;
+        this.room = acknowledged ? null : new Room(sourceSetsLimit ? Integer.MAX_VALUE : settings.prefetch());
         this.ordered = parts.consumer().mode() == DeliveryMode.ORDERED;
         this.takesSlices = handlers.batch() != null
                 && handlers.selector() == null
@@ -243,6 +244,7 @@ public final class Handling {
 
     /** The listener no longer holds this many deliveries. */
     void released(int deliveries) {
+        counters.finished.add(deliveries);
         counters.inFlight.addAndGet(-deliveries);
         if (room != null) {
             room.release(deliveries);

@@ -106,6 +106,7 @@ final class ConsumerFeed implements Recovery.Target {
     private volatile @Nullable MaxDeliveriesWatch deadLetterWatch;
     private volatile @Nullable MessageSource source;
     private volatile Duration ackWait = DEFAULT_ACK_WAIT;
+    private volatile long maxAckPending;
 
     /** Subject of the push consumer in use; null for others. */
     private volatile @Nullable String deliverSubject;
@@ -190,6 +191,11 @@ final class ConsumerFeed implements Recovery.Target {
         return ackWait;
     }
 
+    /** How many messages the consumer lets be unacknowledged; 0 until it is set up, and for an ordered one. */
+    long maxAckPending() {
+        return maxAckPending;
+    }
+
     @Override
     public void open() {
         StreamInfo stream = hasEnded() ? null : shared.run().streamOf(this);
@@ -264,7 +270,7 @@ final class ConsumerFeed implements Recovery.Target {
         shared.handlers().use(info);
         answers.setMaxDeliver(configuration.getMaxDeliver());
         answers.follow(info);
-        allowGrowth(configuration);
+        noteMaxAckPending(configuration);
         ackWait = Collections.min(ackWaits(configuration));
         deliverSubject = configuration.getDeliverSubject();
         if (check != null) {
@@ -284,23 +290,12 @@ final class ConsumerFeed implements Recovery.Target {
         serverDeadLetters.follow(info);
         answers.follow(info);
         waiting.follow(info);
-        allowGrowth(info.getConsumerConfiguration());
+        noteMaxAckPending(info.getConsumerConfiguration());
     }
 
-    /**
-     * Without acknowledgements, a crash loses the messages that are held. Without progress signals, their ack wait ends when the listener slows down.
-     * With limited deliveries, a stop uses up one of each.
-     */
-    private void allowGrowth(ConsumerConfiguration configuration) {
-        Capacity capacity = shared.capacity();
-        long max = partition == null
-                ? capacity.grownMaxOf(MessageKeyOrder.maxAckPendingOf(configuration))
-                : capacity.grownMaxOfPartitions(shared.run().all().size());
-        boolean mayGrow = shared.parts().hasDefaultPrefetch()
-                && JetStreamConsumption.isAcknowledged(consumer, settings)
-                && settings.progress()
-                && configuration.getMaxDeliver() <= 0;
-        capacity.growUpTo(mayGrow ? max : 0, shared.parts().clock().nanoTime());
+    private void noteMaxAckPending(ConsumerConfiguration configuration) {
+        long limit = MessageKeyOrder.maxAckPendingOf(configuration);
+        maxAckPending = limit > 0 ? limit : Integer.MAX_VALUE;
     }
 
     private static List<Duration> ackWaits(ConsumerConfiguration configuration) {

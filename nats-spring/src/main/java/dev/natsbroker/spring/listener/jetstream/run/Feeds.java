@@ -18,6 +18,7 @@ import dev.natsbroker.spring.listener.jetstream.partition.StreamFinder;
 import dev.natsbroker.spring.listener.jetstream.queue.Handling;
 import dev.natsbroker.spring.listener.jetstream.queue.ListenerParts;
 import dev.natsbroker.spring.listener.jetstream.source.Capacity;
+import dev.natsbroker.spring.listener.jetstream.source.HandlingRate;
 import dev.natsbroker.spring.listener.jetstream.source.PullShares;
 import dev.natsbroker.spring.partition.PartitionFollower;
 import dev.natsbroker.spring.partition.PartitionLookup;
@@ -73,7 +74,11 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
                 settings.prefetch(),
                 settings.concurrency(),
                 handlers.batch() == null ? 0 : settings.batchSize(),
-                parts.counters().inFlight);
+                parts.counters().inFlight,
+                parts.hasDefaultPrefetch()
+                        ? new HandlingRate(
+                                parts.counters().finished, parts.clock().nanoTime())
+                        : null);
         this.parts = parts;
         this.shared = new ConsumerFeed.Shared(parts, connection, handlers, handling, capacity, this);
         this.rules = JetStreamConsumption.partitionRules(parts.consumer(), parts.settings());
@@ -269,7 +274,13 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
         };
     }
 
+    private void sumMaxAckPending() {
+        long sum = all.stream().mapToLong(ConsumerFeed::maxAckPending).sum();
+        shared.capacity().setMaxAckPending(sum);
+    }
+
     void tick(long now) {
+        sumMaxAckPending();
         all.forEach(feed -> feed.tick(now));
         if (!stopped && shared.connection().getStatus() == Connection.Status.CONNECTED) {
             follower.tick(now);
@@ -331,6 +342,7 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
 
     @Override
     public void opened() {
+        sumMaxAckPending();
         onOpened.run();
     }
 
@@ -384,6 +396,9 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
 
     /** Called by the workers after each message. */
     void released() {
+        if (parts.counters().inFlight.get() == 0) {
+            shared.capacity().adapt(parts.clock().nanoTime());
+        }
         ConsumerFeed first = all.get(0);
         if (first.partition() == null) {
             first.released();

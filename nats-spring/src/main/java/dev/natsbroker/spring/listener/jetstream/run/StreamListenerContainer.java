@@ -176,7 +176,7 @@ public final class StreamListenerContainer extends JetStreamListenerContainer {
         this.others = others;
     }
 
-    /** Whether the application has left the prefetch unset, so that it may grow for a fast listener. */
+    /** Whether the application has left the prefetch unset, so that it follows the pace of the listener. */
     public void setDefaultPrefetch(boolean isDefault) {
         this.hasDefaultPrefetch = isDefault;
     }

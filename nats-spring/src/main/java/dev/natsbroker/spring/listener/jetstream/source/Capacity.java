@@ -4,23 +4,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many more messages a container can hold: up to its prefetch, and fewer of large ones, but always enough to occupy its handlers.
- *
- * <p>A fast listener would mostly wait for the server, above all for partitions, whose leaders are on other servers. The default prefetch therefore
- * {@linkplain #growUpTo grows} to as many messages as the handlers finish in 50 ms. A slower listener never takes more from other instances.
- *
- * <p>Thread-safe; of two sizes that partitions report at once, one may not count.
+ * How many more messages a container can hold: up to its prefetch or what the {@link PrefetchRule} allows, and fewer of large ones, but always enough
+ * to occupy its handlers. Thread-safe; of two sizes that partitions report at once, one may not count.
  */
 public final class Capacity {
-    private static final long HELD_BYTES = 32 << 20;
-
     /** About this many of the last messages make up the average size. */
     private static final int AVERAGED = 8;
 
-    private static final int GROWN_MAX = 1000;
-    private static final int GROWN_MAX_OF_PARTITIONS = 4000;
-
-    /** The default prefetch. A request for so many is never cut for its bytes. */
+    /** A request for so many is never cut for its bytes. */
     private static final int USUAL_REQUEST = 500;
 
     private final AtomicInteger held;
@@ -29,68 +20,43 @@ public final class Capacity {
     /** 0 unless the handler takes batches. */
     private final int batchSize;
 
+    private final PrefetchRule rule;
+    private final @Nullable HandlingRate rate;
     private volatile long averageBytes;
+    private volatile long maxAckPending;
     private volatile int limit;
-    private volatile @Nullable Growth growth;
-
-    private record Growth(long max, HandlingRate rate) {}
 
     /**
-     * Creates the capacity of a container.
-     *
-     * @param batchSize 0 unless its handler takes batches
-     * @param held how many messages it holds
+     * @param held how many messages the container holds
+     * @param rate null if the application has set the prefetch; else the rule replaces it
      */
-    public Capacity(int prefetch, int concurrency, int batchSize, AtomicInteger held) {
+    public Capacity(int prefetch, int concurrency, int batchSize, AtomicInteger held, @Nullable HandlingRate rate) {
         this.held = held;
         this.prefetch = prefetch;
-        this.least = (long) concurrency * (batchSize > 0 ? batchSize : 2);
         this.batchSize = batchSize;
-        this.limit = prefetch;
+        this.rule = new PrefetchRule(concurrency, Math.max(1, batchSize));
+        this.rate = rate;
+        this.least = rate != null || batchSize > 0 ? rule.least() : 2L * concurrency;
+        this.limit = rate != null ? rule.least() : prefetch;
     }
 
-    /** The most that a fast listener may hold of a consumer. If it gets stuck, another instance can still occupy its handlers. */
-    public long grownMaxOf(long maxAckPending) {
-        long forOthers = Math.max(maxAckPending / 10, least);
-        return maxAckPending <= 0 ? GROWN_MAX : Math.min(GROWN_MAX, maxAckPending - forOthers);
+    /** Sets the sum of all the listener's consumers; 0 for no limit. */
+    public void setMaxAckPending(long sum) {
+        maxAckPending = sum;
     }
 
-    /** The same for partitions. */
-    public long grownMaxOfPartitions(int partitions) {
-        return Math.min((long) partitions * prefetch, GROWN_MAX_OF_PARTITIONS);
-    }
-
-    /** Allows a fast listener to hold so many messages; no more than the prefetch ends the growth. */
-    public void growUpTo(long max, long nowNanos) {
-        Growth current = growth;
-        if (current == null || current.max != max) {
-            growth = max > prefetch ? new Growth(max, new HandlingRate(nowNanos)) : null;
-            limit = requestMax();
-        }
-    }
-
-    /** Notes that so many messages have arrived, with so many bytes in all. */
+    /** Notes that so many messages have arrived, with so many bytes in all, before the container holds them. */
     void noteArrival(int messages, long bytes, long nowNanos) {
         long average = averageBytes;
         averageBytes = average + (bytes / messages - average) * Math.min(messages, AVERAGED) / AVERAGED;
-        adapt(messages, nowNanos);
+        adapt(nowNanos);
     }
 
-    /** Called before a request, so that a listener that has become slow does not ask for as many as before. */
-    void adapt(long nowNanos) {
-        if (limit > prefetch) {
-            adapt(0, nowNanos);
-        }
-    }
-
-    private void adapt(int arrived, long nowNanos) {
-        long allowed = prefetch;
-        Growth current = growth;
-        if (current != null) {
-            current.rate.arrived(arrived, held.get(), nowNanos);
-            allowed = Math.max(prefetch, Math.min(current.max, current.rate.perPeriod()));
-        }
-        int fitting = (int) Math.min(allowed, Math.max(least, HELD_BYTES / Math.max(1, averageBytes)));
+    /** Called before a request, and when the container has finished all that it held. */
+    public void adapt(long nowNanos) {
+        int fitting = rate != null
+                ? rule.limit(rate.measure(held.get() > 0, nowNanos), maxAckPending, averageBytes)
+                : (int) Math.min(prefetch, Math.max(least, PrefetchRule.BYTES_MAX / Math.max(1, averageBytes)));
         if (fitting != limit) {
             limit = fitting;
         }
@@ -101,9 +67,8 @@ public final class Capacity {
         return Math.max(USUAL_REQUEST, bytes * 15 / 16 / Math.max(1, averageBytes));
     }
 
-    /** A request does not grow with the capacity, because it would soon exceed its consumer's max ack pending. */
-    int requestMax() {
-        return Math.min(limit, prefetch);
+    int limit() {
+        return limit;
     }
 
     /** Whether there are so many unused places that the handlers could run out of messages. */
@@ -125,7 +90,8 @@ public final class Capacity {
     public int threshold() {
         int half = limit / 2;
         if (batchSize == 0) {
-            return Math.max(1, half);
+            // By default, no thread waits for the others to finish.
+            return (int) Math.max(1, rate == null ? half : Math.min(half, limit - least));
         }
         // What is not requested yet must leave enough to fill a batch for each handler.
         long spare = Math.min(half, limit - least);

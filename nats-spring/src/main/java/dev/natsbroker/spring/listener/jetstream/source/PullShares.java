@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. No source is called under the lock.
  */
 public final class PullShares {
-    /** The default prefetch, and half of the server's default max ack pending. */
+    /** Half of the server's default max ack pending. */
     private static final int USUAL_REQUEST = 500;
 
     private final Capacity capacity;
@@ -123,7 +123,7 @@ public final class PullShares {
 
         /** A larger request would wait for acks, or for one server, with places that the other partitions could have filled. */
         private long requestMax() {
-            int max = capacity.requestMax();
+            int max = capacity.limit();
             return Math.min(max, Math.max(USUAL_REQUEST, Math.min(maxAckPending / 2, max / 4)));
         }
 

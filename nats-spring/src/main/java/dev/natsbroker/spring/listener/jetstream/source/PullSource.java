@@ -20,8 +20,8 @@ import org.slf4j.Logger;
  * Pulls as many messages as the container has capacity for, and as many bytes as the connection has (ADR-13, ADR-37).
  *
  * <p>Design note: jnats' {@code consume} buffers fetched messages in an internal queue, where their ack wait runs but they can be neither
- * marked in progress nor nak'd. So this class sends the pull requests itself: the container tracks each message from its arrival, and holds at
- * most {@code prefetch} messages.
+ * marked in progress nor nak'd. So this class sends the pull requests itself: the container tracks each message from its arrival, and holds no
+ * more than its {@link Capacity}.
  *
  * <p>Thread-safe: the lock guards the requests and their accounting. The sink is never called under it.
  */

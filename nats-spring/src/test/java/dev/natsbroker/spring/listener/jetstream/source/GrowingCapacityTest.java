@@ -4,105 +4,147 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** The default prefetch over time, for a listener that receives all that it may hold, and finishes it before it asks again. */
 class GrowingCapacityTest {
     private static final int PREFETCH = 500;
     private static final int SMALL = 128;
+    private static final Duration FAST = Duration.ofNanos(1_000);
+    private static final Duration SLOW = Duration.ofMillis(400);
 
     private final AtomicInteger held = new AtomicInteger();
-    private final Capacity capacity = new Capacity(PREFETCH, 1, 0, held);
+    private final LongAdder finished = new LongAdder();
+    private final Capacity capacity = capacityOf(1);
     private long nowNanos;
 
-    /** For three periods, so many messages arrive in each and are finished before the next. */
-    private void handle(int messages, int bytesEach) {
-        for (int period = 0; period < 3; period++) {
-            capacity.noteArrival(messages, (long) messages * bytesEach, nowNanos);
-            nowNanos += HandlingRate.PERIOD.toNanos();
+    private Capacity capacityOf(int threads) {
+        Capacity created = new Capacity(PREFETCH, threads, 0, held, new HandlingRate(finished, nowNanos));
+        created.setMaxAckPending(1_000);
+        return created;
+    }
+
+    private void receive(int messages) {
+        capacity.noteArrival(messages, (long) messages * SMALL, nowNanos);
+        held.addAndGet(messages);
+    }
+
+    private void finish(int messages, Duration time) {
+        finished.add(messages);
+        held.addAndGet(-messages);
+        nowNanos += time.toNanos();
+        capacity.adapt(nowNanos);
+    }
+
+    private void tickFor(Duration time) {
+        for (long second = 0; second < time.toSeconds(); second++) {
+            finish(0, Duration.ofSeconds(1));
         }
     }
 
-    @ParameterizedTest(name = "{0} partitions, {1} messages of {2} bytes in a period: {3}")
-    @CsvSource({
-        "12, 100, 128, 500",
-        "12, 2000, 128, 2000",
-        "12, 20000, 128, 4000",
-        "2, 20000, 128, 1000",
-        "1, 20000, 128, 500",
-        "12, 20000, 131072, 256"
-    })
-    void shouldHoldWhatTheHandlersFinishInAPeriod(int partitions, int messages, int bytesEach, int expected) {
-        capacity.growUpTo(capacity.grownMaxOfPartitions(partitions), nowNanos);
-
-        handle(messages, bytesEach);
-
-        assertThat(capacity.free()).isEqualTo(expected);
-        assertThat(capacity.requestMax()).isEqualTo(Math.min(expected, PREFETCH));
+    private void work(int requests, Duration roundTrip, Duration perMessage) {
+        for (int request = 0; request < requests; request++) {
+            nowNanos += roundTrip.toNanos();
+            receive(capacity.free());
+            while (held.get() > 0) {
+                finish(1, perMessage);
+            }
+        }
     }
 
-    @ParameterizedTest(name = "max ack pending {0}, {1} messages in a period: {2}")
+    @ParameterizedTest(name = "{0} µs for a message, a round trip of {1} ms: {2}")
     @CsvSource({
-        "1000, 100, 500",
-        "1000, 700, 700",
-        "1000, 20000, 900",
-        "8000, 20000, 1000",
-        "-1, 20000, 1000",
-        "50, 20000, 500"
+        "1, 0, 900",
+        "1, 80, 900",
+        "1, 2000, 900",
+        "10000, 0, 100",
+        "10000, 80, 100",
+        "400000, 80, 2",
+        "5000000, 0, 1"
     })
-    void shouldGrowForOneConsumerWithinItsLimit(long maxAckPending, int messages, int expected) {
-        capacity.growUpTo(capacity.grownMaxOf(maxAckPending), nowNanos);
+    void shouldReachASecondOfWorkWithinElevenRequestsAtAnyDistance(long micros, long roundTrip, int expected) {
+        work(11, Duration.ofMillis(roundTrip), Duration.ofNanos(micros * 1_000));
 
-        handle(messages, SMALL);
-
-        assertThat(capacity.free()).isEqualTo(expected);
-    }
-
-    @ParameterizedTest(name = "{0} threads with batches of {1}: {2}")
-    @CsvSource({"1, 100, 900", "1, 300, 700", "4, 100, 600", "1, 500, 500"})
-    void shouldLeaveAnotherInstanceABatchForEachThread(int concurrency, int batchSize, long expected) {
-        assertThat(new Capacity(PREFETCH, concurrency, batchSize, held).grownMaxOf(1_000))
-                .isEqualTo(expected);
+        assertThat(capacity.limit()).isEqualTo(expected);
     }
 
     @Test
-    void shouldShrinkBeforeTheNextRequestOfAListenerThatHasBecomeSlow() {
-        capacity.growUpTo(capacity.grownMaxOf(-1), nowNanos);
-        handle(20_000, SMALL);
-        capacity.noteArrival(1_000, 1_000L * SMALL, nowNanos);
-        held.set(400);
+    void shouldNotTakeABacklogBecauseItsFirstMessagesWereQuick() {
+        work(3, Duration.ZERO, FAST);
 
-        capacity.adapt(nowNanos + Duration.ofSeconds(5).toNanos());
+        assertThat(capacity.limit()).isEqualTo(4);
+    }
 
-        assertThat(capacity.free()).isEqualTo(PREFETCH - 400);
+    @Test
+    void shouldShrinkWithinTwoSecondsOfBecomingSlow() {
+        work(20, Duration.ZERO, FAST);
+        receive(900);
+
+        for (int job = 0; job < 6; job++) {
+            finish(1, SLOW);
+        }
+
+        assertThat(capacity.limit()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldKeepItsSizeWhileTheStreamIsIdle() {
+        work(20, Duration.ZERO, FAST);
+
+        tickFor(Duration.ofMinutes(10));
+        receive(1);
+
+        assertThat(capacity.limit()).isEqualTo(900);
+    }
+
+    @Test
+    void shouldShrinkWhileACallLastsAndRecoverAfterwards() {
+        work(20, Duration.ZERO, FAST);
+        receive(1);
+
+        tickFor(Duration.ofMinutes(10));
+        assertThat(capacity.limit()).isOne();
+
+        finish(1, FAST);
+        work(11, Duration.ZERO, FAST);
+        assertThat(capacity.limit()).isEqualTo(900);
+    }
+
+    @Test
+    void shouldCountMessagesThatAreAcknowledgedTogetherAgainstAllTheirTime() {
+        receive(100);
+
+        tickFor(SLOW.multipliedBy(100));
+        finish(100, Duration.ZERO);
+
+        assertThat(capacity.limit()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldNotCountMessagesThatItHasReturnedToTheServer() {
+        receive(100);
+
+        held.set(0);
+        capacity.adapt(nowNanos);
+
+        assertThat(capacity.limit()).isOne();
+    }
+
+    @Test
+    void shouldRequestAMessageAsSoonAsOneThreadHasNone() {
+        assertThat(capacityOf(8).threshold()).isOne();
     }
 
     @Test
     void shouldKeepAPrefetchThatTheApplicationHasSet() {
-        handle(20_000, SMALL);
+        Capacity set = new Capacity(PREFETCH, 1, 0, held, null);
+        set.setMaxAckPending(100);
 
-        assertThat(capacity.free()).isEqualTo(PREFETCH);
-    }
+        set.noteArrival(1, SMALL, Duration.ofMinutes(1).toNanos());
 
-    @Test
-    void shouldNotCountMessagesThatAreStillHeld() {
-        capacity.growUpTo(capacity.grownMaxOfPartitions(12), nowNanos);
-        capacity.noteArrival(3_000, 3_000L * SMALL, nowNanos);
-        held.set(3_000);
-
-        capacity.noteArrival(1, SMALL, HandlingRate.PERIOD.toNanos());
-
-        assertThat(capacity.free()).isEqualTo(PREFETCH - 3_000);
-    }
-
-    @Test
-    void shouldReturnToThePrefetchWithTheFirstMessageAfterAnIdleTime() {
-        capacity.growUpTo(capacity.grownMaxOfPartitions(12), nowNanos);
-        handle(20_000, SMALL);
-
-        capacity.noteArrival(1, SMALL, nowNanos + Duration.ofSeconds(5).toNanos());
-
-        assertThat(capacity.free()).isEqualTo(PREFETCH);
+        assertThat(set.free()).isEqualTo(PREFETCH);
     }
 }

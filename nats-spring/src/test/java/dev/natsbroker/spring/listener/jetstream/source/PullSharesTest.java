@@ -10,7 +10,7 @@ class PullSharesTest {
     @ParameterizedTest(name = "a prefetch of {0} and a max ack pending of {1}: {2}")
     @CsvSource({"100, 1000, 100", "500, 10, 500", "6000, 1000, 500", "6000, 2000, 1000", "6000, -1, 1500"})
     void shouldLeavePlacesForTheOtherPartitions(int prefetch, long maxAckPending, int largest) {
-        PullShares shares = new PullShares(new Capacity(prefetch, 1, 0, new AtomicInteger()));
+        PullShares shares = new PullShares(new Capacity(prefetch, 1, 0, new AtomicInteger(), null));
         PullShares.Share share = shares.newShare(() -> {}, maxAckPending);
 
         for (int request = 0; request < 20; request++) {
