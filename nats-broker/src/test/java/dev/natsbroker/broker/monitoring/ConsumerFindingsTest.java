@@ -354,6 +354,22 @@ class ConsumerFindingsTest extends ConsumerScenarioFixture {
         server.expectHealthy();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",'max_deliver':1000"})
+    void shouldNameAMessageThatAlwaysFailsBehindAPostponedOneUntilItIsSkipped(String limit) {
+        server.jobs(2, limit);
+        server.work(1, 1, "-NAK 24h");
+        IntStream.range(0, 9).forEach(delivery -> server.work(2, 2, "-NAK"));
+        server.expectHealthy();
+
+        server.work(2, 2, "-NAK 1m");
+
+        assertThat(server.expect("warning consumer_redelivering").toString())
+                .contains("Message 2 is still unacknowledged after 10 deliveries", "terminate it");
+        server.answer(2, "+TERM");
+        server.expectHealthy();
+    }
+
     @Test
     void shouldFindNothingInDelayedRetries() {
         server.jobs(1, "");

@@ -34,9 +34,16 @@ public record ConsumerProgress(
      * @param waiting how many messages wait for the end of their delay
      * @param sinceLastDue the time since a delay last ended; null if none has
      * @param failed how many redeliveries were given back, with or without a delay, since the consumer has stalled
-     * @param oldestDeliveries how often the oldest unacknowledged message was delivered, also if it waits for a retry
+     * @param mostDelivered null if no unacknowledged message was redelivered
      */
-    public record Retries(int waiting, @Nullable Duration sinceLastDue, long failed, int oldestDeliveries) {}
+    public record Retries(
+            int waiting,
+            @Nullable Duration sinceLastDue,
+            long failed,
+            @Nullable MostDelivered mostDelivered) {}
+
+    /** The unacknowledged message with the most deliveries, also if it waits for a retry; among equals, the oldest. */
+    public record MostDelivered(long sequence, int deliveries) {}
 
     /**
      * How its clients come and go. A run lasts until no client is seen for half a minute.

@@ -174,10 +174,9 @@ final class ProgressTracker {
                 Objects.requireNonNullElse(elapsed(awaitsAckSince, now), Duration.ZERO),
                 stall.lengthAt(now),
                 grows ? elapsed(growsSince, now) : null,
-                oldestDeliveries(pending, false),
+                oldestDeliveries(pending),
                 pending.exhaustedCount(),
-                new ConsumerProgress.Retries(
-                        delayed, elapsed(retryDueAt, now), failedRetries, oldestDeliveries(pending, true)),
+                new ConsumerProgress.Retries(delayed, elapsed(retryDueAt, now), failedRetries, mostDelivered(pending)),
                 new ConsumerProgress.Runs(
                         elapsed(runsSince, clientSeenAt),
                         hasDrained,
@@ -192,13 +191,28 @@ final class ProgressTracker {
                 withholding);
     }
 
-    private static int oldestDeliveries(PendingMessages pending, boolean withDelayed) {
+    private static int oldestDeliveries(PendingMessages pending) {
         for (int entry = pending.first(); entry != PendingMessages.NONE; entry = pending.next(entry)) {
-            if (pending.awaitsAck(entry) && (withDelayed || !pending.isDelayed(entry))) {
+            if (pending.awaitsAck(entry) && !pending.isDelayed(entry)) {
                 return pending.deliveries(entry);
             }
         }
         return 0;
+    }
+
+    private static ConsumerProgress.@Nullable MostDelivered mostDelivered(PendingMessages pending) {
+        if (pending.redeliveredCount() == 0) {
+            return null;
+        }
+        long sequence = 0;
+        int most = 1;
+        for (int entry = pending.first(); entry != PendingMessages.NONE; entry = pending.next(entry)) {
+            if (pending.awaitsAck(entry) && pending.deliveries(entry) > most) {
+                sequence = pending.sequence(entry);
+                most = pending.deliveries(entry);
+            }
+        }
+        return most == 1 ? null : new ConsumerProgress.MostDelivered(sequence, most);
     }
 
     private static @Nullable Duration elapsed(long since, long now) {

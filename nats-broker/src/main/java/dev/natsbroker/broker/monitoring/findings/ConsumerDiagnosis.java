@@ -279,12 +279,16 @@ final class ConsumerDiagnosis {
     }
 
     private Optional<Finding> repeatingOne() {
-        int deliveries =
-                Math.max(progress.oldestDeliveries(), progress.retries().oldestDeliveries());
-        if (config.maxDeliver() <= 0 && deliveries >= DELIVERIES_MAX) {
-            return Optional.of(consumer.warning(FindingKind.CONSUMER_REDELIVERING, "keeps redelivering a message")
-                    .because("Its oldest pending message was delivered " + Phrases.count(deliveries, "time") + '.')
-                    .remedy(remedyForRedeliveries()));
+        ConsumerProgress.MostDelivered message = progress.retries().mostDelivered();
+        boolean endsSoon = config.maxDeliver() > 0 && config.maxDeliver() <= 2 * DELIVERIES_MAX;
+        if (message != null && message.deliveries() >= DELIVERIES_MAX && !endsSoon) {
+            return Optional.of(
+                    consumer.warning(FindingKind.CONSUMER_REDELIVERING, "keeps redelivering a message")
+                            .because("Message " + message.sequence() + " is still unacknowledged after "
+                                    + Phrases.number(message.deliveries()) + " deliveries.")
+                            .remedy(
+                                    remedyForRedeliveries()
+                                            + " To skip the message for this consumer, terminate it; a work queue or interest stream then deletes it."));
         }
         return Optional.empty();
     }

@@ -104,7 +104,10 @@ public enum FindingKind {
             "consumers",
             "delayed retries fill `max_ack_pending`",
             "`max_ack_pending` is reached and no acks arrive, or [withheld messages](../security.md#denied-messages-of-a-consumer) block the consumer"),
-    CONSUMER_REDELIVERING("consumers", "a message was delivered 10 times", "unlimited redeliveries without acks"),
+    CONSUMER_REDELIVERING(
+            "consumers",
+            "a message is unacknowledged after 10 deliveries, and `max_deliver` is unset or above 20",
+            "unlimited redeliveries without acks"),
     CONSUMER_BEHIND("consumers", "a backlog of 100 or more has grown for a minute", ""),
     CONSUMER_GAVE_UP("consumers", "messages reached `max_deliver` without a dead letter", ""),
     JOBS_UNCLAIMED("consumers", "no consumer matches some jobs of a work queue", ""),
