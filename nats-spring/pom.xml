@@ -290,6 +290,7 @@
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/consumer/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/deadletter/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/decide/*.java</sourceFileExclude>
+              <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/failed/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/lag/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/outbound/*.java</sourceFileExclude>
               <sourceFileExclude>dev/natsbroker/spring/listener/jetstream/partition/*.java</sourceFileExclude>

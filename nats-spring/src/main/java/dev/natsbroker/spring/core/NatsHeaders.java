@@ -60,7 +60,7 @@ public final class NatsHeaders {
     /** Class name of the exception that caused the message to be dead-lettered. */
     public static final String DEAD_LETTER_CAUSE = "Nats-Dead-Letter-Cause";
 
-    /** Message of the exception that caused the message to be dead-lettered. */
+    /** Message of the exception that caused the message to be dead-lettered, followed by its root cause if that is another exception. */
     public static final String DEAD_LETTER_MESSAGE = "Nats-Dead-Letter-Message";
 
     /** The {@code Nats-Msg-Id} of the message that became a dead letter, if it had one. */

@@ -6,6 +6,7 @@ import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;
 import dev.natsbroker.spring.listener.jetstream.DeliveryMode;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
+import dev.natsbroker.spring.listener.jetstream.failed.FailedMessageOperations;
 import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
 import dev.natsbroker.spring.listener.kv.KeyValueListenerContainer;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
@@ -75,6 +76,25 @@ final class ListenerPermissions {
             }
             stream.getMessages(Need.OPTIONAL, "replay, and measure the age of the lag");
             addDeadLetters(stream, consumer, settings);
+            if (consumer.mode() != DeliveryMode.ORDERED && settings.ackMode() != AckMode.NONE) {
+                addFailedMessages(stream, listener);
+            }
+        }
+    }
+
+    private void addFailedMessages(StreamPermissions stream, StreamListenerContainer listener) {
+        String consumer = Objects.requireNonNull(listener.getConsumerSettings().consumer());
+        String subjects = FailedMessageOperations.subjectsOf(stream.stream(), consumer);
+        String purpose = "reach the failed messages of other instances";
+        if (listener.failedMessages().isExposed()) {
+            list.subscribe(Need.NEEDED, purpose, subjects);
+            list.publish(
+                    Need.NEEDED,
+                    "list failed messages",
+                    stream.api() + "CONSUMER.PENDING." + stream.stream() + "." + consumer);
+            stream.getMessages(Need.NEEDED, "make dead letters of failed messages");
+        } else if (listener.getListenerSettings().deadLetterSubject() == null) {
+            list.subscribe(Need.OPTIONAL, purpose, subjects);
         }
     }
 

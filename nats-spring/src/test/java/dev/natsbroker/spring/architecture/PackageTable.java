@@ -18,6 +18,7 @@ final class PackageTable {
     private static final String CALL = "listener.jetstream.call";
     private static final String DECIDE = "listener.jetstream.decide";
     private static final String ANSWER = "listener.jetstream.answer";
+    private static final String FAILED = "listener.jetstream.failed";
     private static final Set<String> BELOW_STAGES = Set.of(
             "listener.jetstream",
             "listener.jetstream.consumer",
@@ -99,12 +100,14 @@ final class PackageTable {
         row("listener.jetstream.partition", "listener.jetstream.consumer", ANSWER, "topology", "core");
         // The stages of a listener, from the last. Each may use only later ones; a source knows no more than its sink.
         stage(ANSWER, "listener.jetstream.deadletter", "listener.jetstream.outbound");
+        stage(FAILED, ANSWER, "listener.jetstream.deadletter");
         stage(DECIDE, ANSWER);
         stage(CALL, DECIDE, ANSWER, "listener.jetstream.outbound", "result");
         stage(ADMIT, CALL, DECIDE, ANSWER, "listener.jetstream.partition");
         stage(QUEUE, ADMIT, CALL, DECIDE, ANSWER);
         stage(
                 RUN,
+                FAILED,
                 "listener.jetstream.source",
                 QUEUE,
                 ADMIT,
@@ -144,6 +147,7 @@ final class PackageTable {
         row(
                 "permission",
                 RUN,
+                FAILED,
                 "core.connection",
                 "config",
                 "listener.kv",

@@ -18,6 +18,9 @@ class AckV2Test {
     class WithAttempts extends AttemptsTest {}
 
     @Nested
+    class WithFailedMessageOperations extends FailedMessageOperationsTest {}
+
+    @Nested
     class WithFetchedMessages extends FetchedMessagesTest {}
 
     @Nested

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.listener.jetstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.listener.jetstream.deadletter.DeadLetter;
+import dev.natsbroker.spring.listener.jetstream.deadletter.FailureCause;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,7 @@ class DeadLetterSubjectTest {
                 null,
                 new byte[0],
                 1,
-                new IllegalStateException());
+                FailureCause.of(new IllegalStateException()));
 
         assertThat(letter.headersWithin(10_000).getFirst("Nats-Dead-Letter-Subject"))
                 .isEqualTo(header);

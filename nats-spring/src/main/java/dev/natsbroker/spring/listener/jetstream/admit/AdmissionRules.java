@@ -77,7 +77,9 @@ public final class AdmissionRules {
             case INTERRUPTED -> new Outcome.Failed(Interrupts.failure());
             case OTHER_RELEASE -> ofOtherRelease(delivery);
             case GIVEN_UP ->
-                answers.causeOf(delivery.message()) instanceof Throwable cause ? new Outcome.GivenUp(cause) : null;
+                answers.causeOf(delivery.message()) instanceof Throwable cause && !answers.beginTrial(delivery)
+                        ? new Outcome.GivenUp(cause)
+                        : null;
             case MISPLACED -> misplaced(delivery);
         };
     }

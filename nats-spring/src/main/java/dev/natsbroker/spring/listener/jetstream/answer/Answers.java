@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 
 /** Gives the answers to the deliveries of one consumer, and keeps what is known of its failed messages. Thread-safe; publishing a dead letter blocks. */
 public final class Answers {
-    public static final String REMEDY = "Remove the cause, set a dead letter subject, or delete those messages";
+    public static final String REMEDY = "Remove the cause, or set a dead letter subject."
+            + " The actuator endpoint natsfailed can retry, skip or dead-letter such messages for this consumer";
 
     private static final Logger log = OneLineLogger.of(Answers.class);
 
@@ -38,6 +39,7 @@ public final class Answers {
     private final Supplier<Connection> connection;
     private final Counters counters;
     private final FailedMessages messages;
+    private final ConsumerFailures failures;
     private final UnsentProblem unsent;
     private final NatsClock clock;
     private final Runnable lookAtConsumer;
@@ -77,6 +79,7 @@ public final class Answers {
         this.connection = connection;
         this.counters = counters;
         this.messages = messages;
+        this.failures = new ConsumerFailures(settings, messages, connection, clock);
         this.unsent = new UnsentProblem(clock);
     }
 
@@ -110,6 +113,7 @@ public final class Answers {
                 ? "Its consumer has stopped at max-ack-pending, because " + pending
                         + " failed messages stay unacknowledged. " + REMEDY
                 : null;
+        failures.follow(info, standstill != null);
     }
 
     public void setMaxDeliver(long value) {
@@ -161,6 +165,11 @@ public final class Answers {
         return messages.causeOf(message);
     }
 
+    /** Whether the method gets a message although it was given up. Asked once for each delivery. */
+    public boolean beginTrial(Delivery delivery) {
+        return failures.beginTrial(delivery);
+    }
+
     /** Asks the server before a last delivery fails: it may have waited, while another instance has lifted the limit. */
     public void checkLimit(Delivery delivery) {
         if (isLast(delivery)) {
@@ -192,7 +201,7 @@ public final class Answers {
 
     void succeeded(Message message) {
         unsent.forget(message);
-        messages.forget(message);
+        messages.succeeded(message);
     }
 
     /** @param acks gets the delivery if it is to be acknowledged */
@@ -253,6 +262,7 @@ public final class Answers {
                     failure.toString());
         }
         log.debug("Failure on {}", delivery, failure);
+        failures.noteRetry(delivery, failure, delay);
         delivery.nak(delay);
     }
 
@@ -273,7 +283,7 @@ public final class Answers {
             if (isForServer(letter)) {
                 countDeadLetter(delivery, failure);
                 unsent.forget(delivery.message());
-                delivery.sendTerm(letter.termReason());
+                delivery.sendTerm(letter.cause().termReason());
                 messages.forget(delivery.message());
             } else if (deadLetters != null) {
                 deadLetters.publish(connection.get(), letter);
@@ -326,15 +336,16 @@ public final class Answers {
     /** @param retryDelay null if the handler is not to receive the message again until the process restarts */
     private void leaveInStream(Delivery delivery, Throwable failure, @Nullable Duration retryDelay) {
         Duration delay = retryDelay == null ? FailedMessages.KEPT_DELAY : retryDelay;
+        failures.noteKept(delivery, failure, retryDelay);
         if (messages.keep(delivery.message(), retryDelay == null ? failure : null, delay, clock)
                 && isNew(Consequence.KEEP, delivery, failure)) {
             log.error(
-                    "Listener '{}' failed on {} in delivery {}. There is no dead letter subject, so it stays unacknowledged, and {}."
-                            + " Remove the cause, set a dead letter subject, or delete the message",
+                    "Listener '{}' failed on {} in delivery {}. There is no dead letter subject, so it stays unacknowledged, and {}. "
+                            + REMEDY,
                     listener,
                     delivery,
                     delivery.deliveries(),
-                    retryDelay == null ? "waits for a restart" : "is retried every " + retryDelay,
+                    retryDelay == null ? "waits for a retry or a restart" : "is retried every " + retryDelay,
                     failure);
         } else {
             log.debug("{} stays unacknowledged", delivery, failure);
@@ -353,8 +364,9 @@ public final class Answers {
                     isNew(Consequence.SKIP, delivery, failure) ? failure : null);
             return;
         }
+        failures.noteUnsentLetter(delivery, failure, retryInterval);
         unsent.note(delivery, "dead letter", reason, retryInterval);
-        messages.countLetter(delivery.message(), failure);
+        messages.awaitLetter(delivery.message(), failure);
         if (isNew(Consequence.UNSENT_DEAD_LETTER, delivery, failure)) {
             log.error(
                     "Listener '{}' gives up on {} after delivery {}, but its dead letter could not be published, "

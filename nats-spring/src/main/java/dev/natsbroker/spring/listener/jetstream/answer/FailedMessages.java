@@ -2,18 +2,23 @@ package dev.natsbroker.spring.listener.jetstream.answer;
 
 import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.pull.PackedMessage;
+import dev.natsbroker.spring.listener.jetstream.answer.FailedMessage.State;
+import dev.natsbroker.spring.listener.jetstream.deadletter.FailureCause;
 import io.nats.client.Message;
 import java.time.Duration;
-import java.time.ZonedDateTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the failed messages of a listener that will be redelivered: the number of attempts, and the cause if a message is to be
- * dead-lettered.
+ * Tracks the failed messages of a listener that will be redelivered: the number of attempts, the last failure, and the cause if a message is not
+ * to reach the handler again.
  *
  * <p>Design note: the server counts deliveries, including those that never reached a handler because the listener was paused or stopped, and
  * cannot store an attempt count. So each listener keeps its own, from its first start until the process ends.
@@ -24,7 +29,7 @@ public final class FailedMessages {
     /** After this, a message comes again that has failed for good but must stay in its stream. */
     public static final Duration KEPT_DELAY = Duration.ofMinutes(1);
 
-    /** How late a kept message may come again. After that, another instance has taken it, or it was deleted. */
+    /** How late a message may come again. After that, another instance has taken it, or it was deleted. */
     private static final Duration KEPT_MARGIN = Duration.ofSeconds(30);
 
     /** Above the usual max ack pending of a consumer; the count of an evicted message starts over. */
@@ -32,7 +37,7 @@ public final class FailedMessages {
 
     private final Object lock = new Object();
 
-    /** Ordered by last failure, oldest first. Guarded by the lock. */
+    /** Ordered by last failure, oldest first. Guarded by the lock, as are its values. */
     private final Map<Id, Failed> messages = new LinkedHashMap<>();
 
     /** So that listeners without failures need no lock. */
@@ -41,52 +46,97 @@ public final class FailedMessages {
     /** The latest timestamp of a message that has ever been here since it was last empty. Changed under the lock. */
     private volatile long newestNanos = Long.MIN_VALUE;
 
+    private volatile Observer observer = new Observer() {};
+
+    /** Called by the listener's threads, so it must not block. */
+    public interface Observer {
+        default void failed(String stream, State state) {}
+
+        /** A message has succeeded in its trial. */
+        default void recovered() {}
+    }
+
     /** Identifies a stream message; the timestamp distinguishes it from a message of a recreated stream. */
-    private record Id(String stream, long sequence, ZonedDateTime stored) {
+    private record Id(String stream, long sequence, Instant stored) {
         static Id of(Message message) {
             return new Id(
                     message.metaData().getStream(),
                     message.metaData().streamSequence(),
-                    message.metaData().timestamp());
+                    message.metaData().timestamp().toInstant());
+        }
+    }
+
+    /** The state of a message that awaits redelivery. */
+    private static final class Failed {
+        /** Failed handler invocations. */
+        int calls;
+
+        int trials;
+        boolean isOnTrial;
+
+        /** Why it was given up; null if the handler is to be retried. */
+        @Nullable
+        Throwable cause;
+
+        /** Until when it counts as kept for want of a dead letter subject; null if it is not kept. */
+        @Nullable
+        Long keptUntil;
+
+        /** The cause from before it got new attempts. */
+        @Nullable
+        Throwable formerCause;
+
+        @Nullable
+        FailedMessage last;
+
+        /** Whether it should have come again long ago, so that it is no longer listed. */
+        boolean isOverdue;
+
+        /** When the delay of its last nak ends. */
+        long due;
+
+        boolean isExhaustedIn(String stream) {
+            return cause != null
+                    && last != null
+                    && last.state() == State.EXHAUSTED
+                    && last.stream().equals(stream);
         }
     }
 
     /**
-     * The state of a message that awaits redelivery.
+     * Whose turn it is for a trial.
      *
-     * @param calls number of failed handler invocations
-     * @param cause the cause of its pending dead letter; null if the handler is to be retried
-     * @param letters number of failed attempts to publish the dead letter
-     * @param keptUntil until when it counts as kept for want of a dead letter subject; null if it is not kept
+     * @param trials how many a message may have had
+     * @param ackSubject that of such a message, whose delay is to be ended; null if they are all due anyway
      */
-    record Failed(
-            int calls,
-            @Nullable Throwable cause,
-            int letters,
-            @Nullable Long keptUntil) {
-        private static final Failed NEVER = new Failed(0, null, 0, null);
+    record Turn(int trials, @Nullable String ackSubject) {}
 
-        boolean isKept(NatsClock clock) {
-            return keptUntil != null && !clock.hasPassed(keptUntil);
-        }
+    public void setObserver(Observer observer) {
+        this.observer = observer;
     }
 
     /** Records a handler failure; returns the number of failures so far. */
     public int countCall(Message message) {
-        return change(message, before -> new Failed(before.calls + 1, before.cause, before.letters, before.keptUntil))
-                .calls;
+        synchronized (lock) {
+            return ++touch(message).calls;
+        }
     }
 
     /** The number of handler failures so far. */
     public int callsOf(Message message) {
         synchronized (lock) {
-            return messages.getOrDefault(Id.of(message), Failed.NEVER).calls;
+            Failed failed = messages.get(Id.of(message));
+            return failed == null ? 0 : failed.calls;
         }
     }
 
-    /** Records a failure to publish the dead letter, the only step that remains; returns the number of such failures so far. */
-    public int countLetter(Message message, Throwable cause) {
-        return change(message, before -> new Failed(before.calls, cause, before.letters + 1, null)).letters;
+    /** Records a failure to publish the dead letter, the only step that remains. */
+    public void awaitLetter(Message message, Throwable cause) {
+        synchronized (lock) {
+            Failed failed = touch(message);
+            failed.cause = cause;
+            failed.keptUntil = null;
+        }
     }
 
     /**
@@ -95,18 +145,51 @@ public final class FailedMessages {
      * @param cause why it must not reach the handler again; null if it is to
      * @return whether it was not kept before
      */
+    @SuppressWarnings("ReferenceEquality") // a message that was given up comes again with the same exception
     public boolean keep(Message message, @Nullable Throwable cause, Duration delay, NatsClock clock) {
         long until = clock.deadlineAfter(delay.plus(KEPT_MARGIN));
         synchronized (lock) {
-            boolean isNew = messages.getOrDefault(Id.of(message), Failed.NEVER).keptUntil == null;
-            change(message, before -> new Failed(before.calls, cause, before.letters, until));
+            Failed failed = touch(message);
+            boolean isNew = failed.keptUntil == null;
+            // It can get new attempts while a thread is already about to keep it again.
+            failed.cause = failed.calls == 0 && cause == failed.formerCause ? null : cause;
+            failed.isOnTrial = false;
+            failed.keptUntil = until;
             return isNew;
         }
     }
 
+    /** Records the failure for which a message is about to be returned with a delay. */
+    @SuppressWarnings("ReferenceEquality") // a message that was given up comes again with the same exception
+    void note(Message message, Throwable failure, State state, Duration delay, Instant consumer, NatsClock clock) {
+        Id id = Id.of(message);
+        FailureCause cause = FailureCause.of(failure);
+        synchronized (lock) {
+            Failed failed = touch(message);
+            Instant time = failed.cause == failure && failed.last != null ? failed.last.failed() : Instant.now();
+            failed.due = clock.deadlineAfter(delay);
+            failed.isOverdue = false;
+            failed.last = new FailedMessage(
+                    id.stream,
+                    id.sequence,
+                    message.getSubject(),
+                    id.stored,
+                    consumer,
+                    message.getReplyTo(),
+                    PackedMessage.deliveriesOf(message),
+                    failed.calls,
+                    state,
+                    cause,
+                    time,
+                    delay);
+        }
+        observer.failed(id.stream, state);
+    }
+
     public boolean wasKept(Message message) {
         synchronized (lock) {
-            return messages.getOrDefault(Id.of(message), Failed.NEVER).keptUntil != null;
+            Failed failed = messages.get(Id.of(message));
+            return failed != null && failed.keptUntil != null;
         }
     }
 
@@ -114,26 +197,25 @@ public final class FailedMessages {
     public long countKept(Predicate<String> streams, NatsClock clock) {
         synchronized (lock) {
             return messages.entrySet().stream()
-                    .filter(each -> streams.test(each.getKey().stream)
-                            && each.getValue().isKept(clock))
+                    .filter(each -> streams.test(each.getKey().stream))
+                    .map(each -> each.getValue().keptUntil)
+                    .filter(until -> until != null && !clock.hasPassed(until))
                     .count();
         }
     }
 
-    private Failed change(Message message, UnaryOperator<Failed> change) {
+    /** The state of a message, which becomes the newest. Called under the lock. */
+    private Failed touch(Message message) {
         Id id = Id.of(message);
-        synchronized (lock) {
-            Failed before = messages.remove(id);
-            Failed after = change.apply(before == null ? Failed.NEVER : before);
-            messages.put(id, after);
-            if (messages.size() > REMEMBERED_MAX) {
-                messages.remove(messages.keySet().iterator().next());
-            }
-            long stored = PackedMessage.timeNanosOf(message);
-            newestNanos = empty ? stored : Math.max(newestNanos, stored);
-            empty = false;
-            return after;
+        Failed failed = Objects.requireNonNullElseGet(messages.remove(id), Failed::new);
+        messages.put(id, failed);
+        if (messages.size() > REMEMBERED_MAX) {
+            messages.remove(messages.keySet().iterator().next());
         }
+        long stored = PackedMessage.timeNanosOf(message);
+        newestNanos = empty ? stored : Math.max(newestNanos, stored);
+        empty = false;
+        return failed;
     }
 
     /** False if the message has certainly not failed. Takes no lock, however long another one stays here. */
@@ -141,7 +223,7 @@ public final class FailedMessages {
         return !empty && PackedMessage.timeNanosOf(message) <= newestNanos;
     }
 
-    /** Returns the cause if the message only awaits dead-lettering and must not reach a handler again; null otherwise. */
+    /** Returns the cause if the message was given up and must not reach a handler again; null otherwise. */
     @Nullable
     public Throwable causeOf(Message message) {
         if (!mayContain(message)) {
@@ -153,6 +235,96 @@ public final class FailedMessages {
         }
     }
 
+    /** Among the exhausted messages of a stream, those with the fewest trials have their turn, the newest first. Null if there is none. */
+    @Nullable
+    Turn nextTurn(String stream, NatsClock clock) {
+        long now = clock.nanoTime();
+        synchronized (lock) {
+            Failed next = messages.values().stream()
+                    .filter(each -> each.isExhaustedIn(stream) && !each.isOverdue)
+                    .min(Comparator.comparing((Failed each) -> each.due - now <= 0)
+                            .thenComparingInt(each -> each.trials)
+                            .thenComparingLong(
+                                    each -> -Objects.requireNonNull(each.last).sequence()))
+                    .orElse(null);
+            if (next == null) {
+                return null;
+            }
+            if (next.due - now <= 0) {
+                return new Turn(next.trials, null);
+            }
+            next.due = now;
+            return new Turn(next.trials, Objects.requireNonNull(next.last).ackSubject());
+        }
+    }
+
+    /** Lets the handler have an exhausted message once, if it is its turn; returns whether it is. */
+    boolean beginTrial(Message message, Turn turn) {
+        Id id = Id.of(message);
+        synchronized (lock) {
+            Failed failed = messages.get(id);
+            if (failed == null || !failed.isExhaustedIn(id.stream) || failed.trials > turn.trials) {
+                return false;
+            }
+            failed.trials++;
+            failed.isOnTrial = true;
+            failed.cause = null;
+            return true;
+        }
+    }
+
+    /** Stops listing the messages of a stream that should have come again long ago. Their attempts still count. */
+    void dropOverdue(String stream, NatsClock clock) {
+        long overdue = clock.nanoTime() - KEPT_MARGIN.toNanos();
+        synchronized (lock) {
+            messages.forEach((id, failed) -> {
+                if (failed.due - overdue < 0 && id.stream.equals(stream)) {
+                    failed.isOverdue = true;
+                    // One that was given up may still come, and must be found when it is to get new attempts.
+                    failed.last = failed.cause == null ? null : failed.last;
+                }
+            });
+        }
+    }
+
+    /** The last failures that match. */
+    public List<FailedMessage> find(Predicate<FailedMessage> wanted, NatsClock clock) {
+        return select(wanted, false, clock);
+    }
+
+    /** Gives the messages that match all their attempts again, and returns their last failures. The caller is to end their delays. */
+    public List<FailedMessage> renew(Predicate<FailedMessage> wanted, NatsClock clock) {
+        return select(wanted, true, clock);
+    }
+
+    private List<FailedMessage> select(Predicate<FailedMessage> wanted, boolean renews, NatsClock clock) {
+        List<FailedMessage> found = new ArrayList<>();
+        synchronized (lock) {
+            for (Map.Entry<Id, Failed> each : messages.entrySet()) {
+                Failed failed = each.getValue();
+                FailedMessage last = failed.last;
+                if (last != null && wanted.test(last)) {
+                    if (!failed.isOverdue) {
+                        found.add(last.with(last.state(), failed.calls, clock.timeUntil(failed.due)));
+                    }
+                    if (renews) {
+                        each.setValue(renewed(failed, last, clock));
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    private static Failed renewed(Failed before, FailedMessage last, NatsClock clock) {
+        Failed fresh = new Failed();
+        fresh.formerCause = before.cause;
+        fresh.isOverdue = before.isOverdue;
+        fresh.last = last.with(State.RETRYING, 0, Duration.ZERO);
+        fresh.due = clock.nanoTime();
+        return fresh;
+    }
+
     /** Discards the state of all messages, so that each has all its attempts again. */
     public void clear() {
         synchronized (lock) {
@@ -161,14 +333,30 @@ public final class FailedMessages {
         }
     }
 
+    void succeeded(Message message) {
+        Failed failed = mayContain(message) ? remove(Id.of(message)) : null;
+        if (failed != null && failed.isOnTrial) {
+            observer.recovered();
+        }
+    }
+
     /** Discards the state of a message that will not be redelivered. */
     public void forget(Message message) {
-        if (!mayContain(message)) {
-            return;
+        if (mayContain(message)) {
+            remove(Id.of(message));
         }
+    }
+
+    /** The same for a message that an operator has ended. */
+    public void forget(String stream, long sequence, Instant stored) {
+        remove(new Id(stream, sequence, stored));
+    }
+
+    private @Nullable Failed remove(Id id) {
         synchronized (lock) {
-            messages.remove(Id.of(message));
+            Failed failed = messages.remove(id);
             empty = messages.isEmpty();
+            return failed;
         }
     }
 }

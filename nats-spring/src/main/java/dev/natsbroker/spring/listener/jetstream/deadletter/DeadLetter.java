@@ -8,7 +8,6 @@ import io.nats.client.Message;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsJetStreamMetaData;
-import io.nats.client.support.JsonValue;
 import io.nats.client.support.NatsJetStreamConstants;
 import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
@@ -33,8 +32,8 @@ public record DeadLetter(
         @Nullable Headers headers,
         byte[] payload,
         long deliveries,
-        Throwable cause) {
-    private static final int LONGEST_VALUE = 500;
+        FailureCause cause) {
+    private static final int LONGEST_VALUE = FailureCause.LONGEST_VALUE;
 
     /** Encodes the percent sign too, so that a redrive can restore the subject. */
     private static final String ENCODED_SUBJECT = "Nats-Dead-Letter-Encoded-Subject";
@@ -51,11 +50,19 @@ public record DeadLetter(
                 message.getHeaders(),
                 message.getData(),
                 about.deliveredCount(),
-                cause);
+                FailureCause.of(cause));
     }
 
+    /** The dead letter of a message that has reached max deliver. */
     public static DeadLetter of(
             MessageInfo message, String stream, String consumer, long deliveries, Function<String, Throwable> cause) {
+        Throwable failure = cause.apply("The server gave up on message " + message.getSeq() + " of stream '" + stream
+                + "' after " + deliveries + " deliveries to consumer '" + consumer + "' without an acknowledgement");
+        return ofStored(message, stream, consumer, deliveries, FailureCause.of(failure));
+    }
+
+    public static DeadLetter ofStored(
+            MessageInfo message, String stream, String consumer, long deliveries, FailureCause cause) {
         byte[] payload = message.getData();
         return new DeadLetter(
                 "",
@@ -67,9 +74,7 @@ public record DeadLetter(
                 message.getHeaders(),
                 payload == null ? new byte[0] : payload,
                 deliveries,
-                cause.apply("The server gave up on message " + message.getSeq() + " of stream '"
-                        + stream + "' after " + deliveries + " deliveries to consumer '" + consumer
-                        + "' without an acknowledgement"));
+                cause);
     }
 
     /** This dead letter of a stream in the given JetStream domain; an empty name for none. */
@@ -85,19 +90,6 @@ public record DeadLetter(
         return ListenerMessageIds.ofDeadLetter(origin, consumer, ListenerMessageIds.position(sequence, storedAt));
     }
 
-    /** The reason of a termination from which the server writes the same cause and message headers. */
-    public String termReason() {
-        // The server omits an empty header, which a listener of dead letters may require.
-        String message = causeMessage().isEmpty() ? cause.getClass().getName() : causeMessage();
-        Map<String, JsonValue> fields =
-                Map.of("cause", new JsonValue(cause.getClass().getName()), "message", new JsonValue(message));
-        return new JsonValue(fields).toJson();
-    }
-
-    private String causeMessage() {
-        return headerText(String.valueOf(cause.getMessage()));
-    }
-
     /** Expands the placeholders of {@code template} to the subject for this dead letter. */
     String subject(String template) {
         return template.replace("{stream}", stream)
@@ -111,7 +103,7 @@ public record DeadLetter(
      */
     public Headers headersWithin(long limit) {
         Headers all = identity();
-        putWithin(limit, all, NatsHeaders.DEAD_LETTER_MESSAGE, List.of(causeMessage()));
+        putWithin(limit, all, NatsHeaders.DEAD_LETTER_MESSAGE, List.of(cause.description()));
         List<String> leftOut = new ArrayList<>();
         String id = headers == null ? null : headers.getFirst(NatsJetStreamConstants.MSG_ID_HDR);
         if (id != null && !putWithin(limit - LONGEST_VALUE, all, NatsHeaders.DEAD_LETTER_MSG_ID, List.of(id))) {
@@ -130,7 +122,8 @@ public record DeadLetter(
             }
         }
         if (!leftOut.isEmpty()) {
-            putWithin(limit, all, NatsHeaders.DEAD_LETTER_LEFT_OUT, List.of(headerText(String.join(", ", leftOut))));
+            String names = FailureCause.headerText(String.join(", ", leftOut), LONGEST_VALUE);
+            putWithin(limit, all, NatsHeaders.DEAD_LETTER_LEFT_OUT, List.of(names));
         }
         return all;
     }
@@ -148,7 +141,7 @@ public record DeadLetter(
         all.put(NatsHeaders.DEAD_LETTER_SEQUENCE, Long.toString(sequence));
         all.put(NatsHeaders.DEAD_LETTER_CONSUMER, consumer);
         all.put(NatsHeaders.DEAD_LETTER_DELIVERIES, Long.toString(deliveries));
-        all.put(NatsHeaders.DEAD_LETTER_CAUSE, cause.getClass().getName());
+        all.put(NatsHeaders.DEAD_LETTER_CAUSE, cause.type());
         return all;
     }
 
@@ -191,14 +184,6 @@ public record DeadLetter(
 
     private static int length(Map.Entry<String, List<String>> header) {
         return header.getValue().stream().mapToInt(String::length).sum();
-    }
-
-    /** Reduces a string to a valid header value. */
-    private static String headerText(String text) {
-        String line = text.replaceAll("\\s+", " ").strip();
-        String ascii = new String(line.getBytes(StandardCharsets.US_ASCII), StandardCharsets.US_ASCII)
-                .replaceAll("\\p{Cntrl}", "?");
-        return ascii.length() <= LONGEST_VALUE ? ascii : ascii.substring(0, LONGEST_VALUE - 3) + "...";
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.natsbroker.spring.listener.jetstream.call.ListenerObserver;
 import dev.natsbroker.spring.listener.jetstream.consumer.ConsumerProvisioner;
 import dev.natsbroker.spring.listener.jetstream.consumer.Replay;
 import dev.natsbroker.spring.listener.jetstream.consumer.WaitingMessages;
+import dev.natsbroker.spring.listener.jetstream.failed.FailedMessageOperations;
 import dev.natsbroker.spring.listener.jetstream.lag.LagProbe;
 import dev.natsbroker.spring.listener.jetstream.lag.LagQueries;
 import dev.natsbroker.spring.listener.jetstream.lag.ListenerLag;
@@ -57,6 +58,7 @@ public final class StreamListenerContainer extends JetStreamListenerContainer {
     private final Counters numbers = new Counters(counters);
     private final Map<String, StreamPosition> positions = new ConcurrentHashMap<>();
     private final FailedMessages failedMessages = new FailedMessages();
+    private final FailedMessageOperations failedOperations;
     private final ListenerLag lag;
     private final Handlers handlers;
     private StreamDefinitions streams = StreamDefinitions.NONE;
@@ -97,6 +99,8 @@ public final class StreamListenerContainer extends JetStreamListenerContainer {
         this.lag = new ListenerLag(
                 consumer.stream(),
                 (stream, isFirst) -> new LagProbe(connectionFactory, prefix, stream, new Measured(stream, isFirst)));
+        this.failedOperations = new FailedMessageOperations(
+                connectionFactory, consumer, this.settings, failedMessages, numbers, this::getStreams);
         // Not one of Spring's executors: a tracing agent would keep the workers in the trace of the request that starts
         // them.
         ThreadFactory threads = new FreshThreads("nats-js-" + settings.id() + "-");
@@ -243,9 +247,11 @@ public final class StreamListenerContainer extends JetStreamListenerContainer {
         }
         try {
             others.check();
+            failedOperations.open(connection);
             started.start();
             consumption = started;
         } catch (RuntimeException e) {
+            failedOperations.close();
             startFailure = String.valueOf(e.getMessage());
             throw e;
         }
@@ -262,6 +268,7 @@ public final class StreamListenerContainer extends JetStreamListenerContainer {
         if (running != null) {
             running.stop(limit);
             consumption = null;
+            failedOperations.close();
         }
     }
 
@@ -381,6 +388,10 @@ public final class StreamListenerContainer extends JetStreamListenerContainer {
     /** Sets what gets the class of the exception before each such wait, on the thread that waits. */
     public void onWait(Consumer<Class<?>> action) {
         numbers.onWait = action;
+    }
+
+    public FailedMessageOperations failedMessages() {
+        return failedOperations;
     }
 
     @Override
