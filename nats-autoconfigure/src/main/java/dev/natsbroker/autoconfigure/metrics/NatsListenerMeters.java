@@ -98,6 +98,12 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
         removeOfPredecessor(WAITING, tags);
         bindWait(listener, tags, "none");
         listener.onWait(exception -> bindWait(listener, tags, exception.getName()));
+        removeOfPredecessor("nats.listener.kept", tags);
+        Gauge.builder("nats.listener.kept", listener, StreamListenerContainer::countKept)
+                .baseUnit("messages")
+                .description("Messages that stay unacknowledged after their attempts on this instance")
+                .tags(tags)
+                .register(registry);
         countOfStream(listener, "nats.listener.acked", "Messages acknowledged", tags, JetStreamListenerState::acked);
         countOfStream(
                 listener,
