@@ -133,3 +133,39 @@ test('keeps the case of a name in an error', async ({ page, signIn, jsm, bucket 
 
   await expect(page.getByRole('alert')).toContainText('report exists already');
 });
+
+for (const [moment, frame] of [
+  ['during the upload', '.C.'],
+  ['just before its description', 'Nats-Rollup'],
+] as const) {
+  test(`asks before it replaces an object that was stored ${moment}`, async ({ page, signIn, jsm, bucket }) => {
+    const store = await new Objm(jsm.jetstream()).open(bucket);
+    const line = await slowLine(page);
+    await signIn('app', `/buckets/objects/${bucket}`);
+    line.hold('sent', frame);
+    await upload(page, 'report', 'mine');
+    await expect.poll(line.isHolding).toBe(true);
+
+    await store.putBlob({ name: 'report' }, Buffer.from('theirs'));
+    line.release();
+
+    await expect(page.getByRole('dialog')).toContainText('Someone has changed report meanwhile');
+    expect(Buffer.from((await store.getBlob('report')) ?? []).toString()).toBe('theirs');
+    expect((await jsm.streams.info(`OBJ_${bucket}`)).state.messages).toBe(2);
+    await page.getByLabel('Type report to confirm').fill('report');
+    await button(page, 'Replace').click();
+    await expect(page.getByText('Uploaded report')).toBeVisible();
+    expect(await download(page, 'report')).toBe('mine');
+  });
+}
+
+test('uploads an object again after its deletion', async ({ page, signIn, jsm, bucket }) => {
+  const store = await new Objm(jsm.jetstream()).open(bucket);
+  await store.putBlob({ name: 'report' }, Buffer.from('old'));
+  await store.delete('report');
+  await signIn('app', `/buckets/objects/${bucket}`);
+
+  await upload(page, 'report', 'new');
+
+  expect(await download(page, 'report')).toBe('new');
+});

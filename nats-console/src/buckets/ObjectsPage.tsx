@@ -31,7 +31,7 @@ import {
 import { AbandonedChunks } from './AbandonedChunks';
 import { BucketPage } from './BucketPage';
 import { useLastMessages, useSubjects } from './bucket';
-import { deleteObject, findObjects, putObject } from './object-writes';
+import { deleteObject, findObjects, ObjectChangedError, putObject } from './object-writes';
 import { descriptionFilters, nameOf, objectOf, readObject, type StoredObject } from './objects';
 
 export function ObjectsPage() {
@@ -176,10 +176,16 @@ function UploadDialog({ bucket, onClose }: { bucket: string; onClose: () => void
       signal,
       onProgress: (bytes) => setSent(bytes / file.size),
       onCommit: () => flushSync(() => setCommitting(true)),
-    }).finally(() => {
-      setSent(undefined);
-      setCommitting(false);
-    });
+    })
+      .catch((error) => {
+        if (!(error instanceof ObjectChangedError)) throw error;
+        setReplaced(file.name);
+        throw new Error(`${error.message} Type its name to replace it.`);
+      })
+      .finally(() => {
+        setSent(undefined);
+        setCommitting(false);
+      });
     return `Uploaded ${file.name} (${formatBytes(file.size)}).`;
   }
 

@@ -25,6 +25,13 @@ interface Upload {
   onCommit: () => void;
 }
 
+/** Another client has written or deleted the object since it was looked up. */
+export class ObjectChangedError extends Error {
+  constructor(name: string) {
+    super(`Someone has changed ${name} meanwhile. Nothing was written.`);
+  }
+}
+
 const streamOfBucket = (name: string) => streamOf({ kind: 'objects', name });
 
 async function describe({ jsm }: Session, bucket: string, subject: string): Promise<Description | undefined> {
@@ -64,8 +71,14 @@ export async function putObject(session: Session, bucket: string, file: File, re
   const discard = () => purge(session, bucket, `$O.${bucket}.C.${id}`).catch(() => {});
 
   let content: object;
+  let revision: number;
   try {
     content = await sendChunks(session, `$O.${bucket}.C.${id}`, file, upload);
+    // Read first, so that the server refuses the write after any change that the second lookup has missed.
+    revision = (await describe(session, bucket, subject))?.revision ?? 0;
+    if (revisionsOf(await findObjects(session, bucket, name)) !== revisionsOf(replaced)) {
+      throw new ObjectChangedError(name);
+    }
     upload.signal.throwIfAborted();
   } catch (error) {
     await discard();
@@ -73,7 +86,6 @@ export async function putObject(session: Session, bucket: string, file: File, re
   }
   upload.onCommit();
   try {
-    const revision = replaced.find((each) => each.subject === subject)?.revision;
     await write(session, subject, { name, bucket, nuid: id, mtime: new Date(), ...content }, revision);
   } catch (error) {
     const stored = await describe(session, bucket, subject).catch(() => undefined);
@@ -93,6 +105,8 @@ export async function putObject(session: Session, bucket: string, file: File, re
     await purgeChunks(session, bucket, old).catch(() => {});
   }
 }
+
+const revisionsOf = (descriptions: Description[]) => descriptions.map(({ revision }) => revision).join();
 
 async function sendChunks({ js, nc }: Session, subject: string, file: File, { signal, onProgress }: Upload) {
   const chunkBytes = Math.min(CHUNK_BYTES, nc.info?.max_payload ?? CHUNK_BYTES);
@@ -124,10 +138,11 @@ export async function deleteObject(session: Session, bucket: string, subject: st
   await purgeChunks(session, bucket, description);
 }
 
-function write({ js }: Session, subject: string, info: object, revision: number | undefined) {
+/** Writes only if the subject still has that revision, or for 0 no message. */
+function write({ js }: Session, subject: string, info: object, revision: number) {
   const options = { headers: headers() };
   options.headers.set('Nats-Rollup', 'sub');
-  if (revision) options.headers.set('Nats-Expected-Last-Subject-Sequence', String(revision));
+  options.headers.set('Nats-Expected-Last-Subject-Sequence', String(revision));
   return js.publish(subject, JSON.stringify(info), options);
 }
 
@@ -146,6 +161,6 @@ function isRefusal(error: unknown): boolean {
 
 function conflictOr(error: unknown, name: string): unknown {
   return error instanceof JetStreamApiError && WRONG_LAST_SEQUENCE.includes(error.code)
-    ? new Error(`Someone has changed ${name} meanwhile. Nothing was written.`)
+    ? new ObjectChangedError(name)
     : error;
 }
