@@ -1,15 +1,17 @@
 import type { ConsumerInfo } from '@nats-io/jetstream';
 import { useQueryClient } from '@tanstack/react-query';
 import { ChevronRight, ChevronsLeft } from 'lucide-react';
-import { requestJson, type Session, useLive } from '../nats';
-import { apiSubject } from '../streams/api';
+import { useState } from 'react';
+import { requestJson, type Session, useLive, useSession } from '../nats';
+import { apiSubject, streamInfo } from '../streams/api';
 import { forEachLimited } from '../streams/concurrency';
 import { MessageDrawer } from '../streams/messages/MessageDrawer';
 import { SequenceLink } from '../streams/messages/MessageTable';
-import { getRow, type MessageRow } from '../streams/messages/stored';
+import { getRow } from '../streams/messages/stored';
 import {
   Ago,
   Badge,
+  Button,
   Card,
   type Column,
   Empty,
@@ -21,6 +23,9 @@ import {
   Table,
   useUrlState,
 } from '../ui';
+import { AckDialog } from './AckDialog';
+import { type Ack, ackPrefixOf, obstacleTo } from './acks';
+import type { Pending, PendingPage } from './pending';
 
 const STATES = {
   delivered: <Badge>Awaits ack</Badge>,
@@ -30,21 +35,6 @@ const STATES = {
   held: <Badge tone="bad">Awaits dead letter</Badge>,
   exhausted: <Badge tone="bad">No deliveries left</Badge>,
 };
-
-interface Pending {
-  seq: number;
-  state: keyof typeof STATES;
-  deliveries: number;
-  last_active?: string;
-  due?: string;
-  message?: MessageRow;
-}
-
-interface PendingPage {
-  total: number;
-  messages: Pending[];
-  next?: number;
-}
 
 const COLUMNS: Column<Pending>[] = [
   { title: 'Sequence', cell: ({ seq }) => <SequenceLink seq={seq} /> },
@@ -73,6 +63,34 @@ const COLUMNS: Column<Pending>[] = [
 export function PendingMessages({ info, redelivered }: { info: ConsumerInfo; redelivered: boolean }) {
   const [{ from }, setUrl] = useUrlState({ from: '' });
   const query = usePendingPage(info, { from: Number(from) || 0, redelivered, limit: PAGE_SIZE });
+  const retention = useRetention(info.stream_name);
+  // Not in the row, which a refresh may remove.
+  const [asked, setAsked] = useState<{ ack: Ack; pending: Pending }>();
+  const buttonOf = (ack: Ack, verb: string, pending: Pending) => {
+    const obstacle = obstacleTo(ack, info, pending);
+    return (
+      <Button
+        variant="quiet"
+        aria-label={`${verb} message ${pending.seq}`}
+        needs={`${ackPrefixOf(info)}.>`}
+        disabled={Boolean(obstacle)}
+        title={obstacle}
+        onClick={() => setAsked({ ack, pending })}
+      >
+        {verb}
+      </Button>
+    );
+  };
+  const actions: Column<Pending> = {
+    title: 'Actions',
+    kind: 'number',
+    cell: (pending) => (
+      <>
+        {buttonOf('retry', 'Retry', pending)}
+        {buttonOf('skip', 'Skip', pending)}
+      </>
+    ),
+  };
   const empty = redelivered ? (
     <Empty title="No redelivered messages">A message is listed here from its second delivery until its ack.</Empty>
   ) : (
@@ -83,7 +101,13 @@ export function PendingMessages({ info, redelivered }: { info: ConsumerInfo; red
       <Loaded query={query}>
         {({ messages, total, next }) => (
           <Card>
-            <Table label="Pending messages" columns={COLUMNS} rows={messages} rowKey={({ seq }) => seq} empty={empty} />
+            <Table
+              label="Pending messages"
+              columns={[...COLUMNS, actions]}
+              rows={messages}
+              rowKey={({ seq }) => seq}
+              empty={empty}
+            />
             {(from || next) && (
               <div className="pager row end">
                 <span className="muted">
@@ -107,8 +131,15 @@ export function PendingMessages({ info, redelivered }: { info: ConsumerInfo; red
         )}
       </Loaded>
       <MessageDrawer stream={info.stream_name} />
+      {asked && <AckDialog {...asked} info={info} retention={retention} onClose={() => setAsked(undefined)} />}
     </>
   );
+}
+
+/** Undefined for a user who may see only the consumer. */
+function useRetention(stream: string) {
+  const enabled = useSession().mayPublish(apiSubject('STREAM.INFO', stream));
+  return useLive(['stream', stream], (session) => streamInfo(session, stream), { enabled }).data?.config.retention;
 }
 
 /** Gets each message once, and none for a user who may see only the consumer. */
