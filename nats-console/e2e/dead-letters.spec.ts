@@ -1,5 +1,5 @@
 import { act, button, link, sequences, test } from './jetstream';
-import { expect, hostile } from './support';
+import { expect, expectAccessible, hostile } from './support';
 
 test.beforeEach(async ({ stream, jsm, fill }) => {
   const dead = `${stream}_DEAD`;
@@ -86,4 +86,40 @@ test('warns before deleting a stream that receives dead letters', async ({ page,
   await button(page, 'Delete').click();
 
   await expect(page.getByRole('dialog')).toContainText('This stream receives dead letters');
+});
+
+test('offers a redrive in place of a resend, wherever a dead letter is opened', async ({
+  page,
+  signIn,
+  stream,
+  jsm,
+}) => {
+  await signIn('app', `/streams/${stream}_DEAD?tab=messages&message=2`);
+  await expect(button(page, 'Delete message')).toBeVisible();
+  await expect(button(page, 'Resend')).toHaveCount(0);
+  await link(page, 'Open it in Dead letters to redrive it').click();
+
+  await button(page, 'Redrive').click();
+
+  await expect(page.getByText('is done: 1 redriven')).toBeVisible();
+  await expect(page.getByRole('dialog')).toHaveCount(0);
+  expect((await (await jsm.jetstream().consumers.get(stream, 'worker')).next())?.string()).toBe('b');
+  expect((await jsm.streams.info(`${stream}_DEAD`)).state.last_seq).toBe(4);
+});
+
+test('says that the list is out of date, and leaves its rows in place', async ({ page, signIn, stream, jsm }) => {
+  await signIn('app', `/dead-letters/${stream}_DEAD`);
+  await expect(sequences(page)).toHaveCount(4);
+
+  await jsm.jetstream().publish(`${stream}.late`);
+  (await (await jsm.jetstream().consumers.get(stream, 'worker')).next())?.term();
+
+  await expect(page.getByText('1 dead letter arrived after the list was loaded')).toBeVisible();
+  await expect(sequences(page)).toHaveCount(4);
+  await expectAccessible(page);
+  await button(page, 'Refresh the list').click();
+  await expect(sequences(page)).toHaveCount(5);
+  await expect(button(page, 'Refresh the list')).toHaveCount(0);
+  await jsm.streams.deleteMessage(`${stream}_DEAD`, 2);
+  await expect(page.getByText('Dead letters were removed after the list was loaded')).toBeVisible();
 });

@@ -1,3 +1,4 @@
+import type { StreamState } from '@nats-io/jetstream';
 import { CircleCheck, RefreshCw, Undo2 } from 'lucide-react';
 import { type ComponentProps, useState } from 'react';
 import { Link } from 'react-router';
@@ -32,10 +33,13 @@ import { useRedrive } from './useRedrive';
 export function DeadLettersPage({ stream }: { stream: string }) {
   const [{ subject, order }, setUrl] = useBrowseState();
   const [checked, setSelected] = useState<number[]>([]);
-  const info = useStreamInfo(stream).data;
+  const { data: info, dataUpdatedAt: infoTime } = useStreamInfo(stream);
   const redrive = useRedrive(stream);
   // New dead letters must not move the rows while someone selects among them.
   const query = useMessagePage(stream, [redrive.status, redrive.unacknowledged, info?.state.messages === 0]);
+  const listed = query.data?.state;
+  const state = listed && query.dataUpdatedAt > infoTime ? listed : info?.state;
+  const change = listed && state && !query.isPlaceholderData && changeBetween(listed, state);
   const visible = query.data?.rows.map(({ seq }) => seq) ?? [];
   // A row that another filter or page hides is not selected.
   const selected = checked.filter((seq) => visible.includes(seq));
@@ -52,6 +56,19 @@ export function DeadLettersPage({ stream }: { stream: string }) {
     cell: ({ seq }) => <input type="checkbox" aria-label={`Select ${seq}`} {...selecting([seq])} />,
   };
 
+  const redriveButtonOf = (seq: number) => (
+    <Button
+      icon={Undo2}
+      needs={needs}
+      disabled={isRunning}
+      onClick={() => {
+        redrive.startSelected([seq]);
+        setUrl({ message: '' }); // the drawer would hide the outcome
+      }}
+    >
+      Redrive
+    </Button>
+  );
   const redriveAll: Action<FormData> = async (_, form) => {
     await redrive.startAll({ filter: textOf(form, 'filter').trim(), rate: Number(textOf(form, 'rate')) });
     return 'Started the redrive.';
@@ -88,10 +105,18 @@ export function DeadLettersPage({ stream }: { stream: string }) {
       parents={[{ to: '/dead-letters', label: 'Dead letters' }]}
       actions={actions}
       description={
-        info && (
+        state && (
           <>
-            {plural(info.state.messages, 'dead letter')} on{' '}
-            <Link to={path`/streams/${stream}?tab=subjects`}>{plural(info.state.num_subjects ?? 0, 'subject')}</Link>
+            {plural(state.messages, 'dead letter')} on{' '}
+            <Link to={path`/streams/${stream}?tab=subjects`}>{plural(state.num_subjects ?? 0, 'subject')}</Link>
+            {change && (
+              <>
+                . <strong>{change}</strong>{' '}
+                <button type="button" className="link" onClick={() => query.refetch()}>
+                  Refresh the list
+                </button>
+              </>
+            )}
           </>
         )
       }
@@ -144,7 +169,13 @@ export function DeadLettersPage({ stream }: { stream: string }) {
           />
         )}
       </Loaded>
-      <MessageDrawer stream={stream} factsOf={letterFacts} />
+      <MessageDrawer stream={stream} factsOf={letterFacts} redriveButtonOf={redriveButtonOf} />
     </Page>
   );
+}
+
+function changeBetween(listed: StreamState, now: StreamState): string | undefined {
+  const arrived = now.last_seq - listed.last_seq;
+  if (arrived > 0) return `${plural(arrived, 'dead letter')} arrived after the list was loaded.`;
+  return now.messages === listed.messages ? undefined : 'Dead letters were removed after the list was loaded.';
 }

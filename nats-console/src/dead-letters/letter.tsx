@@ -16,6 +16,8 @@ function field(headers: string, name: string): string {
   return line?.slice(prefix.length).trim() ?? '';
 }
 
+export const isDeadLetter = (headers: string) => Boolean(field(headers, 'Stream') && field(headers, 'Consumer'));
+
 function causeOf(headers: string) {
   const cause = field(headers, 'Cause');
   const message = field(headers, 'Message');

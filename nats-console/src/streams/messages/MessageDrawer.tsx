@@ -1,5 +1,7 @@
 import { Trash2 } from 'lucide-react';
 import type { ReactNode } from 'react';
+import { Link } from 'react-router';
+import { isDeadLetter } from '../../dead-letters/letter';
 import { requestJson, type Session, useLive } from '../../nats';
 import { PartitionNotice } from '../../partitions/PartitionNotice';
 import {
@@ -12,6 +14,7 @@ import {
   formatTime,
   Loaded,
   MessageView,
+  path,
   useUrlState,
 } from '../../ui';
 import { apiSubject } from '../api';
@@ -21,6 +24,8 @@ import { getMessage, headersOf, statusOf } from './stored';
 interface DrawerProps {
   stream: string;
   factsOf?: (headers: string) => Record<string, ReactNode>;
+  /** For a dead letter, whose copy would only become another dead letter. Without it, a link leads to that button. */
+  redriveButtonOf?: (seq: number) => ReactNode;
 }
 
 /** Shows the message that the URL names. */
@@ -36,7 +41,13 @@ export function MessageDrawer(props: DrawerProps) {
   );
 }
 
-function Details({ stream, factsOf, seq, onDeleted }: DrawerProps & { seq: number; onDeleted: () => void }) {
+function Details({
+  stream,
+  factsOf,
+  redriveButtonOf,
+  seq,
+  onDeleted,
+}: DrawerProps & { seq: number; onDeleted: () => void }) {
   const load = async (session: Session) => {
     const message = await getMessage(session, stream, { seq });
     return message
@@ -66,7 +77,13 @@ function Details({ stream, factsOf, seq, onDeleted }: DrawerProps & { seq: numbe
               }}
             />
             <div className="row end">
-              <ResendButton message={message} />
+              {isDeadLetter(message.headers) ? (
+                (redriveButtonOf?.(seq) ?? (
+                  <Link to={path`/dead-letters/${stream}?message=${seq}`}>Open it in Dead letters to redrive it</Link>
+                ))
+              ) : (
+                <ResendButton message={message} />
+              )}
               <ActionButton
                 title={`Delete message ${seq}`}
                 verb="Delete message"
