@@ -18,6 +18,7 @@ import {
   Stats,
   Table,
 } from '../ui';
+import { hasDelivered, mayHaveAcks } from './activity';
 import { ackLimitOf } from './diagnosis';
 import { countMissed, describeCause, type Missed, missedOf } from './missed';
 
@@ -91,9 +92,9 @@ export function ConsumerOverview({ info, history }: { info: ConsumerInfo; histor
           <Facts
             facts={{
               'Delivered up to': info.delivered.stream_seq > 0 && `#${info.delivered.stream_seq}`,
-              'Last delivery': <Ago time={info.delivered.last_active} />,
+              'Last delivery': <Ago time={info.delivered.last_active} isUnknown={hasDelivered(info)} />,
               'Acknowledged up to': info.ack_floor.stream_seq > 0 && `#${info.ack_floor.stream_seq}`,
-              'Last ack': <Ago time={info.ack_floor.last_active} />,
+              'Last ack': <Ago time={info.ack_floor.last_active} isUnknown={mayHaveAcks(info)} />,
               'Paused until': info.paused && config.pause_until && formatTime(config.pause_until),
               Leader: info.cluster?.leader,
               Created: formatTime(info.created),

@@ -24,6 +24,7 @@ import {
   useSorting,
   useUrlState,
 } from '../ui';
+import { mayHaveAcks } from './activity';
 import { type Diagnosis, diagnoseAll, urgencyOf } from './diagnosis';
 import { StateBadge } from './StateBadge';
 
@@ -69,7 +70,12 @@ const COLUMNS: Column<Row>[] = [
   countColumn('To deliver', ({ pending }) => pending),
   countColumn('Ack pending', ({ ackPending }) => ackPending),
   countColumn('Redelivered', ({ redelivered }) => redelivered),
-  { title: 'Last ack', optional: true, rank: ({ lastAck }) => lastAck, cell: ({ lastAck }) => <Ago time={lastAck} /> },
+  {
+    title: 'Last ack',
+    optional: true,
+    rank: ({ lastAck }) => lastAck,
+    cell: ({ lastAck, infos }) => <Ago time={lastAck} isUnknown={infos.some(mayHaveAcks)} />,
+  },
 ];
 
 export function ConsumersPage() {

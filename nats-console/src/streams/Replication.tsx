@@ -34,7 +34,7 @@ const lastSeen = ({ active }: { active: number }) => (active > 0 ? `${formatNano
 const REPLICA_COLUMNS: Column<Replica>[] = [
   { title: 'Server', cell: ({ name }) => name },
   { title: 'State', cell: replicaState },
-  { title: 'Lag', kind: 'number', cell: ({ lag }) => formatCount(lag ?? 0) },
+  { title: 'Lag', kind: 'number', cell: ({ lag, offline }) => (offline ? 'unknown' : formatCount(lag ?? 0)) },
   { title: 'Last seen', kind: 'number', optional: true, cell: lastSeen },
 ];
 
@@ -49,7 +49,11 @@ const ORIGIN_COLUMNS: Column<Origin>[] = [
     cell: ({ name, external }) => (external ? `${name} at ${external.api}` : <StreamLink stream={name} />),
   },
   { title: 'Subjects', kind: 'fill', cell: (origin) => <code>{filtersOf(origin)}</code> },
-  { title: 'Lag', kind: 'number', cell: ({ lag }) => formatCount(lag) },
+  {
+    title: 'Lag',
+    kind: 'number',
+    cell: ({ lag, active, error }) => (error || active < 0 ? 'unknown' : formatCount(lag)),
+  },
   { title: 'Last seen', kind: 'number', optional: true, cell: lastSeen },
 ];
 

@@ -122,7 +122,9 @@ export function Tabs({ tabs, current }: { tabs: Record<string, string>; current:
   );
 }
 
-export function Ago({ time }: { time: Moment | undefined }) {
+/** Shows "never" without a time, unless that `isUnknown`. */
+export function Ago({ time, isUnknown }: { time: Moment | undefined; isUnknown?: boolean }) {
+  if (!time && isUnknown) return 'unknown';
   return (
     <span className="nowrap" title={time ? formatTime(time) : undefined}>
       {formatAgo(time)}
