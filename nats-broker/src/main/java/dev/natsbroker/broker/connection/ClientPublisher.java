@@ -239,8 +239,8 @@ final class ClientPublisher {
                 sink, request.buffer(), request.replyOffset(), request.replyLength(), matchCache);
         if (inbox != null) {
             String subject = request.subjectText();
-            // The console keeps asking whether there are services, and none is a valid answer.
-            if (!(connection.isAtConsole() && subject.startsWith("$SRV."))) {
+            // The console keeps asking for services and for JetStream, and their absence is a valid answer.
+            if (!(connection.isAtConsole() && (subject.startsWith("$SRV.") || subject.startsWith("$JS.API.")))) {
                 connection.refused(
                         Level.DEBUG, RefusalCause.NO_RESPONDERS.of("No responders on " + Subjects.quote(subject)));
             }
