@@ -23,6 +23,9 @@ export interface Server {
   natsUrl: string;
   /** Suspends the process, whose connections stay open. */
   freeze(): void;
+  thaw(): void;
+  /** Lets the process shut down in order, and keeps its files until `stop`. */
+  shutDown(): Promise<void>;
   /** Kills the process, and deletes its files. */
   stop(): Promise<void>;
 }
@@ -58,7 +61,16 @@ export async function startServer(config: string): Promise<Server> {
 
   try {
     await expect(() => child.exitCode ?? readUrls(directory)).toPass(startup);
-    return { ...readUrls(directory), stop, freeze: () => child.kill('SIGSTOP') };
+    return {
+      ...readUrls(directory),
+      stop,
+      freeze: () => child.kill('SIGSTOP'),
+      thaw: () => child.kill('SIGCONT'),
+      async shutDown() {
+        child.kill('SIGTERM');
+        await closed;
+      },
+    };
   } catch (cause) {
     await stop();
     throw new Error(`The server did not start with a console:\n${log}`, { cause });

@@ -1,32 +1,31 @@
 import { useQueryClient } from '@tanstack/react-query';
-import { useEffect, useState } from 'react';
-import { useSession } from '../nats';
+import { useEffect } from 'react';
+import { useOutage, useSession } from '../nats';
 import { formatClock, Notice } from '../ui';
 
 export function ConnectionBanner() {
-  const session = useSession();
+  const { ownServer } = useSession();
   const queries = useQueryClient();
-  const [lostAt, setLostAt] = useState<number>();
+  const outage = useOutage();
   useEffect(
     () =>
-      session.onStatus((status) => {
-        if (status.type === 'disconnect') {
-          setLostAt((earlier) => earlier ?? Date.now());
-        } else if (status.type === 'reconnect') {
-          setLostAt(undefined);
-          void queries.invalidateQueries();
-        }
+      ownServer.subscribe(() => {
+        if (!ownServer.outage()) void queries.invalidateQueries();
       }),
-    [session, queries],
+    [ownServer, queries],
   );
+  if (!outage) return null;
+  const time = formatClock(outage.since);
   return (
-    lostAt && (
-      <div className="connection-banner">
-        <Notice tone="bad">
-          <strong>The connection was lost at {formatClock(lostAt)}.</strong> Reconnecting. What you see may be out of
-          date.
-        </Notice>
-      </div>
-    )
+    <div className="connection-banner">
+      <Notice tone="bad">
+        <strong>
+          {outage.isDisconnected
+            ? `The connection was lost at ${time}.`
+            : `The console’s own server has not responded since ${time}.`}
+        </strong>{' '}
+        {outage.isDisconnected && 'Reconnecting. '}What you see may be out of date. Other servers may be running.
+      </Notice>
+    </div>
   );
 }

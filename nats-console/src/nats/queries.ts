@@ -1,4 +1,4 @@
-import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query';
+import { hashKey, keepPreviousData, type Query, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { type Session, useSession } from './session';
 
@@ -15,14 +15,17 @@ interface Polling {
   keepPrevious?: boolean;
 }
 
-/** Loads data, and again every few seconds while the page is visible. */
+const lastErrors = new WeakMap<Query, Error>();
+
+/** Loads data, and again every few seconds while the page is visible. An `error` stays until a load succeeds. */
 export function useLive<T>(
   key: unknown[],
   load: (session: Session, signal: AbortSignal) => Promise<T>,
   { refreshMillis = REFRESH_MILLIS, enabled, keepPrevious }: Polling = {},
 ) {
   const session = useSession();
-  return useQuery<T>({
+  const cache = useQueryClient().getQueryCache();
+  const result = useQuery<T>({
     queryKey: key,
     queryFn: ({ signal }) => load(session, signal),
     refetchInterval: refreshMillis,
@@ -31,6 +34,11 @@ export function useLive<T>(
     enabled,
     placeholderData: keepPrevious ? keepPreviousData : undefined,
   });
+  // A query that has never succeeded forgets its error at each new attempt, and would look healthy until that fails.
+  const query = cache.get(hashKey(key));
+  if (query && result.error) lastErrors.set(query, result.error);
+  const lastError = query && query.state.data === undefined ? lastErrors.get(query) : undefined;
+  return lastError && !result.error ? { ...result, error: lastError } : result;
 }
 
 export interface Sample<T> {

@@ -46,7 +46,7 @@ export async function publish(
     }
   });
   try {
-    await session.nc.rtt(); // fails while disconnected, when the client would buffer the message
+    await session.ownServer.check(); // otherwise the message would be buffered, and might be sent much later
     session.nc.publish(checkSubject(subject), payload, options);
     await session.nc.flush();
     await new Promise((resolve) => setTimeout(resolve)); // the denial precedes the PONG, but passes an iterator
@@ -70,6 +70,7 @@ export async function gather<T>(
   send: (inbox: string) => Promise<void>,
   { isComplete, waitMillis = 1500 }: Gathering<T> = {},
 ): Promise<T[]> {
+  const start = Date.now();
   const responses: T[] = [];
   const subscription = session.nc.subscribe(session.newInbox());
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -82,6 +83,7 @@ export async function gather<T>(
         break;
       }
     }
+    if (responses.length === 0) await session.ownServer.check(start);
     return responses;
   } finally {
     clearTimeout(timer);

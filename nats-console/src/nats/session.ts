@@ -7,7 +7,8 @@ import {
   type Status,
   wsconnect,
 } from '@nats-io/nats-core';
-import { createContext, use } from 'react';
+import { createContext, use, useSyncExternalStore } from 'react';
+import { type Outage, OwnServer } from './own-server';
 import { requestAll, requestJson, TIMEOUT_MILLIS } from './requests';
 import { permits, type SubjectRules } from './subjects';
 
@@ -16,6 +17,7 @@ export interface Session {
   nc: NatsConnection;
   js: JetStreamClient;
   jsm: JetStreamManager;
+  ownServer: OwnServer;
   user: string;
   /** A public key in operator mode. */
   account: string;
@@ -60,6 +62,14 @@ export function useSession(): Session {
   return session;
 }
 
+/** Defined while the page's own server does not respond, so that what was loaded before may no longer be true. */
+export function useOutage(): Outage | undefined {
+  const { subscribe, outage } = use(SessionContext)?.ownServer ?? NO_SERVER;
+  return useSyncExternalStore(subscribe, outage, outage);
+}
+
+const NO_SERVER = { subscribe: () => () => {}, outage: () => undefined };
+
 export async function openSession(authenticator: Authenticator | undefined, inboxPrefix: string): Promise<Session> {
   const nc = await wsconnect({
     servers: new URL('ws', location.href).href.replace(/^http/, 'ws'),
@@ -72,13 +82,15 @@ export async function openSession(authenticator: Authenticator | undefined, inbo
     reconnectTimeWait: 1000,
     pingInterval: TIMEOUT_MILLIS,
   });
-  const listeners = new Set<(status: Status) => void>();
+  const ownServer = new OwnServer(nc);
+  const listeners = new Set([ownServer.onStatus]);
   void notify(nc, listeners);
 
   const session: Session = {
     nc,
     js: jetstream(nc),
     jsm: await jetstreamManager(nc, { checkAPI: false }),
+    ownServer,
     user: 'Signed in',
     account: '',
     accountName: '',

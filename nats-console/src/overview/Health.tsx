@@ -1,12 +1,13 @@
 import { BellOff, CircleHelp, LoaderCircle } from 'lucide-react';
 import { Link } from 'react-router';
-import { type Session, useSession } from '../nats';
+import { type Session, useOutage, useSession } from '../nats';
 import { Ago, Facts, formatCount, Pager, pageOf, path, TONE_ICONS, useUrlState } from '../ui';
 import {
   type Finding,
   failures,
   inOrder,
   joinLaggingReplicas,
+  OWN_SERVER_SILENT,
   partitionsOf,
   silenceOf,
   TOPICS,
@@ -24,22 +25,24 @@ const SEVERITIES = {
   unchecked: { label: 'Unknown', tone: 'neutral', Icon: CircleHelp },
 };
 
-/** The verdict and its findings. `scope` says what they cover; `errors` are those of the page's other requests, and `missing` the servers that have not answered them. */
+/** The verdict and its findings. `scope` says what they cover; `checks` are the page's other requests, and `missing` the servers that have not answered them. */
 export function Health({
   scope,
-  errors,
+  checks,
   missing = [],
 }: {
   scope: string;
-  errors: Record<string, unknown>;
+  checks: Record<string, { data: unknown; error: unknown }>;
   missing?: string[];
 }) {
   const { report, error } = useFindings();
+  const outage = useOutage();
+  const errors = Object.fromEntries(Object.entries(checks).map(([what, check]) => [what, check.error]));
   const reported = joinLaggingReplicas(
     inOrder([...(report?.findings ?? []), ...failures({ findings: error, ...errors })]),
   );
-  const findings = reported.length > 0 ? reported : silenceOf(missing);
-  const isChecking = !report && !error;
+  const findings = outage ? [OWN_SERVER_SILENT] : reported.length > 0 ? reported : silenceOf(missing);
+  const isChecking = !report || Object.values(checks).some(({ data }) => data === undefined);
   const { tone, title } = verdictOf(findings, isChecking);
   const Icon = TONE_ICONS[tone];
   return (

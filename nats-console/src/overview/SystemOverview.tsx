@@ -19,10 +19,10 @@ export function SystemOverview() {
     <>
       <Health
         scope="The checks cover servers, storage and certificates, and the streams, consumers and connections of all accounts."
-        errors={{ servers: system.error }}
+        checks={{ servers: system }}
         missing={system.data?.missing.map(({ name }) => name)}
       />
-      {system.data && <Totals system={system.data} accounts={accounts.data} />}
+      {system.data && <Totals system={system.data} isCurrent={!system.error} accounts={accounts} />}
       <TrafficCharts samples={samples} />
     </>
   );
@@ -31,17 +31,31 @@ export function SystemOverview() {
 interface AssetCounts {
   streams: number;
   consumers: number;
+  isComplete: boolean;
 }
 
 async function countAssets(session: Session, servers: ServerId[]): Promise<AssetCounts> {
-  const { answers } = await askAll<Jsz>(session, servers, 'JSZ', { raft: true });
+  const { answers, silent } = await askAll<Jsz>(session, servers, 'JSZ', { raft: true });
   return {
     streams: sum(answers, ({ data }) => data.streams_leader),
     consumers: sum(answers, ({ data }) => data.consumers_leader),
+    isComplete: silent.length === 0,
   };
 }
 
-function Totals({ system: { servers, missing, links }, accounts }: { system: System; accounts?: AssetCounts }) {
+interface TotalsProps {
+  system: System;
+  isCurrent: boolean;
+  accounts: { data?: AssetCounts; error: unknown };
+}
+
+function Totals({ system: { servers, missing, links }, isCurrent, accounts }: TotalsProps) {
+  const assets = accounts.data;
+  // A sum over the servers that respond is only a lower bound, and says nothing if it is zero.
+  const total = (value: number, format: (value: number) => string, isComplete = true) => {
+    if (isCurrent && isComplete && missing.length === 0) return format(value);
+    return isCurrent && value > 0 ? `at least ${format(value)}` : undefined;
+  };
   // A leaf node without a cluster reports its own name.
   const clusters = new Set(servers.flatMap(({ name, cluster }) => (cluster && cluster !== name ? cluster : []))).size;
   const leaves = links.filter(({ kind }) => kind === 'leaf').length;
@@ -50,23 +64,29 @@ function Totals({ system: { servers, missing, links }, accounts }: { system: Sys
     <Stats>
       <Stat
         label="Servers up"
-        value={`${servers.length} of ${servers.length + missing.length}`}
+        value={isCurrent ? `${servers.length} of ${servers.length + missing.length}` : undefined}
         tone={missing.length > 0 ? 'bad' : undefined}
         detail={clusters > 0 && `in ${plural(clusters, 'cluster')}`}
       />
       <Stat
         label="Clients"
-        value={formatCount(sum(servers, ({ varz }) => varz.connections))}
+        value={total(
+          sum(servers, ({ varz }) => varz.connections),
+          formatCount,
+        )}
         detail={leaves > 0 && `and ${plural(leaves, 'leaf node')}`}
       />
       <Stat
         label="Streams"
-        value={accounts ? formatCount(accounts.streams) : '–'}
-        detail={accounts && `with ${plural(accounts.consumers, 'consumer')}`}
+        value={accounts.error ? undefined : assets ? total(assets.streams, formatCount, assets.isComplete) : '–'}
+        detail={assets && `with ${plural(assets.consumers, 'consumer')}`}
       />
       <Stat
         label="File storage"
-        value={formatBytes(sum(servers, ({ varz }) => varz.jetstream?.stats?.storage))}
+        value={total(
+          sum(servers, ({ varz }) => varz.jetstream?.stats?.storage),
+          formatBytes,
+        )}
         detail={maxStorage > 0 && `of ${formatBytes(maxStorage)}`}
       />
     </Stats>

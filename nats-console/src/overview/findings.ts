@@ -171,6 +171,12 @@ export function failures(errors: Record<string, unknown>): Finding[] {
   return Object.entries(errors).flatMap(([what, error]) => (error ? [unchecked(what, explain(error))] : []));
 }
 
+export const OWN_SERVER_SILENT = unchecked(
+  'everything',
+  'The console’s own server does not respond, and all checks pass through it.',
+  'Check that server, or open the console of another one.',
+);
+
 /** For servers that the page has missed before any other server has. */
 export function silenceOf(names: string[]): Finding[] {
   return names.length > 0

@@ -96,6 +96,7 @@ export async function askAll<T>(
   endpoint: string,
   options: object = {},
 ): Promise<Answers<T>> {
+  const start = Date.now();
   const responses = session.serverApi
     ? (
         await Promise.all(
@@ -105,7 +106,9 @@ export async function askAll<T>(
     : await askAsAccount<T>(session, servers, endpoint, options);
   const answers = responses.filter(({ data }) => data).sort((a, b) => byName(a.server, b.server));
   const answered = new Set(answers.map(({ server }) => server.id));
-  return { answers, silent: servers.filter(({ id }) => !answered.has(id)).map(({ name }) => name) };
+  const silent = servers.filter(({ id }) => !answered.has(id)).map(({ name }) => name);
+  if (silent.length > 0) await session.ownServer.check(start);
+  return { answers, silent };
 }
 
 /** Asks for compression, because a response from a leaf node has to stay below `max_payload`. */

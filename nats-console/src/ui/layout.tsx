@@ -1,5 +1,6 @@
 import { Fragment, type ReactNode, useEffect } from 'react';
 import { Link } from 'react-router';
+import { useOutage } from '../nats';
 import { formatAgo, formatTime, type Moment } from './format';
 
 export type Tone = 'neutral' | 'info' | 'good' | 'warn' | 'bad';
@@ -65,6 +66,7 @@ export function Stats({ children }: { children: ReactNode }) {
   return <dl className="stats">{children}</dl>;
 }
 
+/** A current figure. It is unknown without a `value`, and while the console's server does not respond. */
 export function Stat({
   label,
   value,
@@ -76,11 +78,12 @@ export function Stat({
   detail?: ReactNode;
   tone?: Tone;
 }) {
+  const isKnown = !useOutage() && value !== undefined;
   return (
     <div className="card">
       <dt>{label}</dt>
-      <dd data-tone={tone}>{value}</dd>
-      {detail && <dd className="muted">{detail}</dd>}
+      <dd data-tone={isKnown ? tone : undefined}>{isKnown ? value : 'unknown'}</dd>
+      {isKnown && detail && <dd className="muted">{detail}</dd>}
     </div>
   );
 }
