@@ -1,4 +1,4 @@
-import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
+import { notifyManager, QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { createHashRouter, Link, type RouteObject, useRouteError } from 'react-router';
 import { RouterProvider } from 'react-router/dom';
@@ -7,6 +7,9 @@ import { Empty, ErrorNotice, Page, Toasts } from '../ui';
 import { logIn, takeLogin } from './login';
 import { Shell } from './Shell';
 import { SignIn } from './SignIn';
+
+// By default a timer reports that a request runs, so the next click or key could come before its button is disabled.
+notifyManager.setScheduler(queueMicrotask);
 
 const features = import.meta.glob<RouteObject[]>('../*/routes.tsx', { eager: true, import: 'routes' });
 

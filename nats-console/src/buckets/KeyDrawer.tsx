@@ -24,7 +24,7 @@ import {
   useUrlState,
 } from '../ui';
 import { messagesAfter, versionOf } from './bucket';
-import { type Entry, entryOf, HISTORY_MAX, keyFilter, writeChecked } from './entries';
+import { checkKey, type Entry, entryOf, HISTORY_MAX, keyFilter, writeChecked } from './entries';
 
 export function KeyDrawer({
   bucket,
@@ -154,7 +154,7 @@ function KeyDialog({ bucket, open, onClose }: { bucket: string; open: Opened; on
       onClose={onClose}
       action={async (session, form) => {
         const saved = await writeChecked(session, bucket, conflict, (kv) =>
-          kv.update(key, textOf(form, 'value'), open.revision),
+          kv.update(checkKey(key), textOf(form, 'value'), open.revision),
         );
         return `Saved revision ${saved}.`;
       }}
@@ -172,7 +172,7 @@ function KeyDialog({ bucket, open, onClose }: { bucket: string; open: Opened; on
       action={async (session, form) => {
         const expected = { previousSeq: open.revision };
         await writeChecked(session, bucket, conflict, (kv) =>
-          form.has('purge') ? kv.purge(key, expected) : kv.delete(key, expected),
+          form.has('purge') ? kv.purge(checkKey(key), expected) : kv.delete(checkKey(key), expected),
         );
         return `Deleted ${key}.`;
       }}

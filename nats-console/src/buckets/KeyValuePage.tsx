@@ -24,7 +24,7 @@ import {
 } from '../ui';
 import { BucketPage } from './BucketPage';
 import { messagesAfter, useLastMessages, useSubjects } from './bucket';
-import { type Entry, entryOf, keyFilter, keyOf, writeChecked } from './entries';
+import { checkKey, type Entry, entryOf, keyFilter, keyOf, writeChecked } from './entries';
 import { KeyDrawer } from './KeyDrawer';
 
 const WATCHED_MAX = 100;
@@ -172,7 +172,7 @@ function NewKey({ bucket }: { bucket: string }) {
       variant="primary"
       needs={`$KV.${bucket}.>`}
       action={async (session, form) => {
-        const key = textOf(form, 'key');
+        const key = checkKey(textOf(form, 'key'));
         await writeChecked(session, bucket, `${key} exists already. Open it to edit its value.`, (kv) =>
           kv.create(key, textOf(form, 'value')),
         );
@@ -180,7 +180,7 @@ function NewKey({ bucket }: { bucket: string }) {
       }}
     >
       <Field label="Key" hint="Letters, digits and - _ / = .">
-        <input name="key" className="mono" required pattern="[\w\-\/=.]+" />
+        <input name="key" className="mono" required />
       </Field>
       <Field label="Value">
         <textarea name="value" rows={8} />

@@ -34,6 +34,16 @@ export function entryOf(message: StoredMsg): Entry {
   };
 }
 
+/** Returns the key, or throws. Other publishers can store keys that the clients of a bucket do not write. */
+export function checkKey(key: string): string {
+  if (!/^[\w/=-]+(\.[\w/=-]+)*$/.test(key)) {
+    throw new Error(
+      `“${key}” is not a valid key. Use ASCII letters, digits and - _ / =, with single dots between them.`,
+    );
+  }
+  return key;
+}
+
 /** Runs a write that expects a revision, and throws `conflict` if the key has another. */
 export async function writeChecked<T>(
   { js }: Session,

@@ -1,4 +1,7 @@
+import { JetStreamApiError } from '@nats-io/jetstream';
 import { errors } from '@nats-io/nats-core';
+
+const TOO_LARGE_FOR_STREAM = 10054;
 
 /** The `error` in a response of the JetStream or system API. */
 export class ApiError extends Error {
@@ -11,11 +14,22 @@ export class ApiError extends Error {
   }
 }
 
-/** What has failed and what to do, in a sentence or two. */
-export function explain(error: unknown): string {
+/** What has failed and what to do, in a sentence or two. `maxPayload` is the server's limit in bytes. */
+export function explain(error: unknown, maxPayload?: number): string {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (cause instanceof errors.PermissionViolationError) {
       return `Your user may not ${cause.operation === 'publish' ? 'publish' : 'subscribe'} to ${cause.subject}. Ask for that permission, or sign in as another user.`;
+    }
+    if (cause instanceof errors.InvalidArgumentError && cause.message.includes('max_payload')) {
+      const limit = maxPayload ? `${maxPayload.toLocaleString('en-US')} bytes` : 'limit';
+      return `The message is too large. Shorten it: payload and headers must fit into the server’s ${limit} (max_payload).`;
+    }
+    if (cause instanceof JetStreamApiError && cause.code === TOO_LARGE_FOR_STREAM) {
+      return 'The message is too large for this stream or bucket. Shorten it, or raise the limit (max_msg_size).';
+    }
+    // The client gives this name to any status 503 in place of a stream's acknowledgement.
+    if (cause.name === 'JetStreamNotEnabled' && !isOfApi(cause.cause)) {
+      return 'The stream does not respond. It has no leader at the moment, or was deleted. Try again.';
     }
     if (cause instanceof errors.NoRespondersError) {
       return cause.subject.startsWith('$JS.')
@@ -40,3 +54,8 @@ export function explain(error: unknown): string {
   const isOwn = error instanceof Error && error.constructor === Error;
   return isOwn ? text : text.replace(/^[a-z](?=[a-z]*(?:[ :,]|$))/, (letter) => letter.toUpperCase());
 }
+
+const isOfApi = (error: unknown): boolean =>
+  error instanceof errors.NoRespondersError
+    ? error.subject.startsWith('$JS.')
+    : error instanceof Error && isOfApi(error.cause);

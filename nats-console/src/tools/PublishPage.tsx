@@ -21,6 +21,7 @@ import {
   Segmented,
   useUrlState,
 } from '../ui';
+import { explainUnavailable, request } from './request';
 
 export function PublishPage() {
   const session = useSession();
@@ -31,6 +32,7 @@ export function PublishPage() {
     onSuccess: (sent) => setUrl({ subject: sent.subject }, 'replace'),
   });
   const response = send.data?.response;
+  const unavailable = response ? explainUnavailable(response) : undefined;
   const result = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (send.data || send.error) {
@@ -74,6 +76,7 @@ export function PublishPage() {
                 Its key belongs to {send.data.address.place}, so it was sent as {send.data.address.subject}.
               </Notice>
             )}
+            {unavailable && <Notice tone="warn">{unavailable}</Notice>}
             {send.data &&
               (response ? (
                 <MessageView
@@ -101,7 +104,7 @@ async function sendMessage(session: Session, form: FormData, isRequest: boolean)
   const target = address?.subject ?? subject;
   const start = performance.now();
   const response = isRequest
-    ? await session.nc.request(target, payload, { headers, timeout: 1000 * Number(form.get('timeout')) })
+    ? await request(session, { subject: target, payload, headers }, 1000 * Number(form.get('timeout')))
     : await publish(session, target, payload, { headers });
   return { subject, address, response, nanos: 1e6 * (performance.now() - start) };
 }

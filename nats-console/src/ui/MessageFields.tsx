@@ -32,6 +32,14 @@ export function MessageFields({ subject = '' }: { subject?: string }) {
   );
 }
 
+/** Returns the name, or throws. */
+export function checkHeaderName(name: string): string {
+  if (!/^[!-9;-~]+$/.test(name)) {
+    throw new Error(`“${name}” is not a header name. Use ASCII letters, digits and punctuation, without blanks.`);
+  }
+  return name;
+}
+
 export function draftOf(form: FormData): Draft {
   const lines = textOf(form, 'headers')
     .split('\n')
@@ -42,7 +50,7 @@ export function draftOf(form: FormData): Draft {
     if (colon < 1) {
       throw new Error(`“${line}” is not a header. Write it as Name: value.`);
     }
-    parsed.append(line.slice(0, colon).trim(), line.slice(colon + 1).trim());
+    parsed.append(checkHeaderName(line.slice(0, colon).trim()), line.slice(colon + 1).trim());
   }
   return {
     subject: checkSubject(textOf(form, 'subject').trim()),

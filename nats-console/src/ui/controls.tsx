@@ -22,8 +22,10 @@ export interface ButtonProps extends ComponentProps<'button'> {
   needs?: string;
 }
 
-export function Button({ variant, icon: Icon, busy, needs, disabled, title, children, ...rest }: ButtonProps) {
+export function Button({ variant, icon: Icon, busy, needs, disabled, title, onClick, children, ...rest }: ButtonProps) {
   const isDenied = needs !== undefined && !use(SessionContext)?.mayPublish(needs);
+  // A request often ends between the two clicks of a double click, so being busy does not prevent a second one.
+  const sendsRequest = rest.type === 'submit' || needs !== undefined || busy !== undefined;
   return (
     <button
       type="button"
@@ -31,6 +33,7 @@ export function Button({ variant, icon: Icon, busy, needs, disabled, title, chil
       data-variant={variant}
       disabled={disabled || busy || isDenied}
       title={isDenied ? `Your user may not publish to ${needs}` : title}
+      onClick={(event) => (sendsRequest && event.detail > 1 ? event.preventDefault() : onClick?.(event))}
       {...rest}
     >
       {busy ? <LoaderCircle className="spin" /> : Icon && <Icon />}

@@ -54,6 +54,17 @@ interface ActionDialogProps {
   children: ReactNode;
 }
 
+/** A name counts as it is displayed: nobody can see how its accents are encoded, or which blanks it has. */
+function confirms(typed: string, name: string): boolean {
+  const displayed = (text: string) =>
+    text
+      .replace(/\p{Default_Ignorable_Code_Point}/gu, '')
+      .replace(/[\s\p{Cc}]+/gu, ' ')
+      .trim()
+      .normalize();
+  return typed === name || (typed !== '' && displayed(typed) === displayed(name));
+}
+
 /** A form that runs an action, and shows why that has failed. */
 export function ActionDialog({
   title,
@@ -95,7 +106,7 @@ export function ActionDialog({
             type="submit"
             variant={destroys ? 'danger' : 'primary'}
             busy={run.isPending}
-            disabled={destroys && typed !== confirmName}
+            disabled={destroys && !confirms(typed, confirmName)}
           >
             {verb}
           </Button>

@@ -1,6 +1,6 @@
 import { CircleAlert, CircleCheck, Inbox, Info, LoaderCircle, type LucideIcon, TriangleAlert } from 'lucide-react';
-import type { ReactNode } from 'react';
-import { explain } from '../nats';
+import { type ReactNode, use } from 'react';
+import { explain, SessionContext } from '../nats';
 import type { Tone } from './layout';
 
 export const TONE_ICONS = { neutral: Info, info: Info, good: CircleCheck, warn: TriangleAlert, bad: CircleAlert };
@@ -16,7 +16,7 @@ export function Notice({ tone = 'info', children }: { tone?: Tone; children: Rea
 }
 
 export function ErrorNotice({ error }: { error: unknown }) {
-  return error ? <Notice tone="bad">{explain(error)}</Notice> : null;
+  return error ? <Notice tone="bad">{explain(error, use(SessionContext)?.nc.info?.max_payload)}</Notice> : null;
 }
 
 export function Empty({

@@ -2,7 +2,7 @@ import { headers, type MsgHdrs } from '@nats-io/nats-core';
 import { Send } from 'lucide-react';
 import { checkSubject, publish } from '../../nats';
 import { findAddress } from '../../partitions/api';
-import { type Action, ActionButton, Field, textOf } from '../../ui';
+import { type Action, ActionButton, checkHeaderName, Field, textOf } from '../../ui';
 import { apiSubject, listAll, streamInfo } from '../api';
 
 export function ResendButton({
@@ -42,6 +42,6 @@ export function ResendButton({
 function applicationHeaders(lines: string): MsgHdrs | undefined {
   const kept = [...lines.matchAll(/^(?!nats-(?!msg-key:))([^:\n]+):(.*)$/gim)];
   const copy = headers();
-  for (const [, name = '', value = ''] of kept) copy.append(name, value.trim());
+  for (const [, name = '', value = ''] of kept) copy.append(checkHeaderName(name), value.trim());
   return kept.length > 0 ? copy : undefined;
 }
