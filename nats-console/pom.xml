@@ -57,6 +57,20 @@
   </build>
 
   <profiles>
+    <!-- The browser tests ask for this class path, to run the starter's OpenID Connect callout. -->
+    <profile>
+      <id>callout</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework</groupId>
+          <artifactId>spring-messaging</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.security</groupId>
+          <artifactId>spring-security-oauth2-jose</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>archive</id>
       <properties>

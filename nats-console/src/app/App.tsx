@@ -4,7 +4,7 @@ import { createHashRouter, Link, type RouteObject, useRouteError } from 'react-r
 import { RouterProvider } from 'react-router/dom';
 import { explain, type Session, SessionContext } from '../nats';
 import { Empty, ErrorNotice, Page, Toasts } from '../ui';
-import { logIn, takeLogin } from './login';
+import { logIn, type SignedIn, takeLogin } from './login';
 import { Shell } from './Shell';
 import { SignIn } from './SignIn';
 
@@ -40,14 +40,13 @@ export function App() {
     [session],
   );
 
-  async function run(opened: Session) {
-    setSession(opened);
-    const failure = await opened.nc.closed();
-    setEnded(failure ? `You were signed out. ${explain(failure)}` : '');
+  async function run(opened: SignedIn) {
+    setSession(opened.session);
+    setEnded(await opened.ended);
     setSession(undefined);
   }
 
-  const onResumed = useEffectEvent((opened: Session) => void run(opened));
+  const onResumed = useEffectEvent((opened: SignedIn) => void run(opened));
   useEffect(() => {
     if (!resumed) return;
     logIn(resumed)

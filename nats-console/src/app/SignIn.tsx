@@ -1,18 +1,17 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useRef, useState } from 'react';
-import type { Session } from '../nats';
 import { Button, Checkbox, ErrorNotice, Field, Form, Notice, Segmented, textOf } from '../ui';
 import { readCredentials } from './credentials-file';
-import { type Credentials, logIn } from './login';
+import { type Credentials, logIn, type SignedIn } from './login';
 import logo from './logo.svg';
-import { accessToken } from './oidc';
+import { accessToken, providerOf } from './oidc';
 import { loadSettings, type OidcSettings } from './settings';
 
 /** Apart from the inboxes of applications, so that a user who only reads needs no permission for those. */
 const INBOX_PREFIX = '_INBOX.console';
 const METHODS = { password: 'Password', token: 'Token', file: 'Credentials file' };
 
-export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (session: Session) => void }) {
+export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (signedIn: SignedIn) => void }) {
   const [method, setMethod] = useState<keyof typeof METHODS>('password');
   const [inboxPrefix, setInboxPrefix] = useState('');
   const [staysSignedIn, setStaysSignedIn] = useState(false);
@@ -23,9 +22,7 @@ export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (se
       attempt.current.abort();
       attempt.current = new AbortController();
       const credentials =
-        source instanceof FormData
-          ? await credentialsOf(source)
-          : { token: await accessToken(source, attempt.current.signal) };
+        source instanceof FormData ? await credentialsOf(source) : await accessToken(source, attempt.current.signal);
       return logIn({ credentials, inboxPrefix: inboxPrefix.trim() || INBOX_PREFIX, staysSignedIn });
     },
     onSuccess: onSignedIn,
@@ -42,7 +39,7 @@ export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (se
         {!window.isSecureContext && (
           <Notice tone="warn">This page is not encrypted: others on the network can read what you enter.</Notice>
         )}
-        {oidc && <Button onClick={() => signIn.mutate(oidc)}>Continue with {new URL(oidc.issuer).hostname}</Button>}
+        {oidc && <Button onClick={() => signIn.mutate(oidc)}>Continue with {providerOf(oidc)}</Button>}
         <Segmented label="Method" options={METHODS} value={method} onChange={setMethod} />
         <Form onSubmit={signIn.mutate}>
           {method === 'password' && (
