@@ -1,6 +1,7 @@
 """Sets up what each block of the manual assumes, runs the block as it is written, and checks its effect.
 
 Usage: scenarios.py DOCS NATS_SERVER CLASS_PATH [SCENARIO]..., in an empty folder, with our nats-server on the PATH.
+SERVER_JAR is the executable jar, and SERVICE_CLASS_PATH that of a web application with Actuator.
 """
 
 import base64
@@ -11,6 +12,7 @@ import signal
 import sys
 from pathlib import Path
 
+import spring_boot
 from network import HOSTS, Client, Server, Shell, address_of, make_certificates, make_hosts, page, run, start_proxy, wait_for
 from pages import Manual
 
@@ -184,6 +186,10 @@ def make_the_cache() -> None:
     assert list(Path(shutil.which("nats-server")).parent.parent.glob("cache/core-*"))
 
 
+def run_with_spring_boot() -> None:
+    spring_boot.follow(manual, os.environ["SERVER_JAR"], os.environ["SERVICE_CLASS_PATH"])
+
+
 SCENARIOS = (
     start_and_stop,
     take_over,
@@ -195,6 +201,7 @@ SCENARIOS = (
     connect_through_a_proxy,
     extend_jetstream,
     make_the_cache,
+    run_with_spring_boot,
 )
 
 
