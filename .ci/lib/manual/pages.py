@@ -5,7 +5,7 @@ import textwrap
 from dataclasses import dataclass
 from pathlib import Path
 
-PAGES = ("migration", "moving-from-nats-server", "operations", "clustering", "security", "spring-boot")
+PAGES = ("migration", "moving-from-nats-server", "operations", "disaster-recovery", "clustering", "leaf-nodes", "security", "operator-mode", "auth-callout", "spring-boot")
 FENCED = re.compile(r"^ *```([^\n]*)\n(.*?)^ *```$", re.M | re.S)
 # Other tests check these, or they are no input of a program. A block in any other language counts as commands.
 NO_COMMANDS = ("java", "yaml", "js", "mermaid")

@@ -153,15 +153,15 @@ def start_hub(config: str) -> None:
 
 
 def connect_a_leaf_node() -> None:
-    start_hub("accounts { SHOPS {} }\n" + manual.use("clustering", "listen: 0.0.0.0:7422").text)
-    Server("shop17", "accounts { SHOP {} }\n" + manual.use("clustering", 'remotes: [ { url: "tls://shop17').text, java_options=PUBLIC_TRUST).await_log()
+    start_hub("accounts { SHOPS {} }\n" + manual.use("leaf-nodes", "listen: 0.0.0.0:7422").text)
+    Server("shop17", "accounts { SHOP {} }\n" + manual.use("leaf-nodes", 'remotes: [ { url: "tls://shop17').text, java_options=PUBLIC_TRUST).await_log()
     wait_for("the leaf node", lambda: [leaf["account"] for leaf in page("hub.example", "leafz")["leafs"]] == ["SHOPS"])
 
 
 def connect_through_a_proxy() -> None:
     tunnels = start_proxy(3128, "Basic " + base64.b64encode(b"edge:secret").decode())
     start_hub("leafnodes { port: 7422 }\nwebsocket { port: 443, " + tls("hub.example") + "}")
-    Server("shop17", manual.use("clustering", "proxy.example.com").text, java_options=PUBLIC_TRUST).await_log()
+    Server("shop17", manual.use("leaf-nodes", "proxy.example.com").text, java_options=PUBLIC_TRUST).await_log()
     wait_for("the leaf node", lambda: page("hub.example", "leafz")["leafnodes"])
     assert set(tunnels) == {"hub.example.com:443"}, tunnels
 
@@ -174,7 +174,7 @@ def extend_jetstream() -> None:
     hub = accounts + JETSTREAM + "cluster { name: hub, port: 6222, routes: [ nats://hub.example:6222, nats://n1:6222 ] }\n"
     Server("n1", hub + "server_name: hub2")
     start_hub(hub + "server_name: hub1\nleafnodes { port: 7422, " + tls("hub.example") + "}")
-    Server("shop17", accounts + STORE + manual.use("clustering", "will_extend").text, java_options=PUBLIC_TRUST).await_log()
+    Server("shop17", accounts + STORE + manual.use("leaf-nodes", "will_extend").text, java_options=PUBLIC_TRUST).await_log()
     stream = json.dumps({"name": "TILL", "placement": {"cluster": "shop17"}})
     assert Client("hub.example", "shop17", "secret").succeed("$JS.API.STREAM.CREATE.TILL", stream)["cluster"]["name"] == "shop17"
 

@@ -15,7 +15,7 @@ record Cell(Access access, Operation operation) {
             default -> false;
         };
         return isListed
-                ? "a denied subject under [another name](../security.md#other-names-of-a-subject), or a leaf node's denied ack"
+                ? "a denied subject under [another name](security.md#other-names-of-a-subject), or a leaf node's denied ack"
                 : null;
     }
 }

@@ -52,7 +52,7 @@ public final class AuthorizationKeys {
     public static final Option<@Nullable CalloutOptions> CALLOUT = BLOCK.optional(
                     CalloutKeys.TYPE, "auth_callout", "auth_hook")
             .fixed("AuthCallout")
-            .doc("a service that decides who may connect: see [auth callout](../security.md#auth-callout)");
+            .doc("a service that decides who may connect: see [auth callout](../auth-callout.md)");
     public static final Option<Boolean> PROXY_REQUIRED = BLOCK.flag("proxy_required")
             .reloadsSilently()
             .doc("whether the single user or token must connect through a trusted proxy");
@@ -62,7 +62,7 @@ public final class AuthorizationKeys {
             .property("proxies.trusted")
             .reloadsSilently()
             .doc(
-                    "public NKeys of [trusted proxies](../security.md#trusted-proxies), as `{ trusted: [ { key } ] }` (`public_key`)");
+                    "public NKeys of [trusted proxies](security.md#trusted-proxies), as `{ trusted: [ { key } ] }` (`public_key`)");
     public static final Option<@Nullable String> NO_AUTH_USER = TOP.text("no_auth_user")
             .fixed("NoAuthUser")
             .doc("user assigned to clients without credentials; a reload can remove it only together with that user");

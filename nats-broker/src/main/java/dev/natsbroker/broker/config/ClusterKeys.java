@@ -26,7 +26,7 @@ public final class ClusterKeys {
             .reloads()
             .reloadText("yes; [restart](#validating-and-reloading) with a JetStream cluster")
             .doc(
-                    "cluster name, without spaces; without a port, the name of a [fleet](../clustering.md#fleets) of leaf nodes",
+                    "cluster name, without spaces; without a port, the name of a [fleet](../leaf-nodes.md#fleets) of leaf nodes",
                     "adopted from other servers");
     public static final Option<String> HOST = ListenerKeys.host(BLOCK, OptionType.STRING);
     public static final Option<Integer> PORT = ListenerKeys.port(BLOCK, HOST, "route port");

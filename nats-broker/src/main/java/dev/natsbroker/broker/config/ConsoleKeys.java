@@ -71,7 +71,7 @@ public final class ConsoleKeys {
                     "oidc")
             .reloads("console oidc")
             .doc(
-                    "OpenID Connect provider whose access token the page presents to your [auth callout](../security.md#openid-connect)");
+                    "OpenID Connect provider whose access token the page presents to your [auth callout](../auth-callout.md#openid-connect)");
 
     private ConsoleKeys() {}
 

@@ -38,14 +38,14 @@ public final class JetStreamKeys {
                     "extension_hint")
             .fixed("JetStreamExtHint")
             .doc(
-                    "`will_extend` or `no_extend`: whether a leaf node [joins its hub's JetStream cluster](../clustering.md#extending-jetstream-to-leaf-nodes)",
+                    "`will_extend` or `no_extend`: whether a leaf node [joins its hub's JetStream cluster](../leaf-nodes.md#extending-jetstream-to-leaf-nodes)",
                     "");
     public static final Option<Map<String, String>> DEFAULT_DOMAINS = TOP.option(
                     OptionType.of(Map.class, PropertyForm.PLAIN, JetStreamKeys::defaultDomains),
                     Map.<String, String>of(),
                     "default_js_domain")
             .fixed("JsAccDefaultDomain")
-            .doc("map from account to its [default domain](../clustering.md#jetstream-domains)");
+            .doc("map from account to its [default domain](../leaf-nodes.md#jetstream-domains)");
     public static final Option<@Nullable Path> STORE_DIR = BLOCK.optional(
                     OptionType.PATH, "store_dir", "store", "storedir")
             .readBy(JetStreamKeys::storeDirectory)

@@ -45,7 +45,7 @@ public final class LeafNodeKeys {
             .doc("a [`tls` block](#tls)");
     public static final Option<Boolean> ISOLATE = BLOCK.flag("isolate_leafnode_interest", "isolate")
             .doc(
-                    "whether to stop forwarding interest and messages between leaf node connections: see [interest isolation](../clustering.md#interest-isolation)");
+                    "whether to stop forwarding interest and messages between leaf node connections: see [interest isolation](links.md#interest-isolation)");
     public static final Option<Duration> RECONNECT = BLOCK.duration(
                     Duration.ofSeconds(1), "reconnect", "reconnect_delay", "reconnect_interval")
             .zeroIsDefault()

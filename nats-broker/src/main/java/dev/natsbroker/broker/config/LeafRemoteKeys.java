@@ -86,7 +86,7 @@ final class LeafRemoteKeys {
             CompressionKeys.declare(BLOCK, CompressionMode.S2_AUTO, CompressionMode.S2_AUTO);
     static final Option<@Nullable HttpProxyOptions> PROXY = BLOCK.optional(
                     OptionType.custom(Object.class, LeafRemoteKeys::proxy), "proxy")
-            .doc("`{ url, username, password, timeout }` of an [HTTP proxy](../clustering.md#http-proxy)");
+            .doc("`{ url, username, password, timeout }` of an [HTTP proxy](../leaf-nodes.md#http-proxy)");
 
     static {
         ignore(

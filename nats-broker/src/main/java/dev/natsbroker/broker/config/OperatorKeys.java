@@ -44,8 +44,8 @@ public final class OperatorKeys {
                     "root_operator",
                     "root_operators")
             .reloads("trusted operators")
-            .reloadText("[to renew an operator](../security.md#renewing-the-operator)")
-            .doc("operator JWTs, or the paths of their files; see [operator mode](../security.md#operator-mode)");
+            .reloadText("[to renew an operator](../operator-mode.md#renewing-the-operator)")
+            .doc("operator JWTs, or the paths of their files; see [operator mode](../operator-mode.md)");
     public static final Option<List<String>> TRUSTED_KEYS = TOP.option(
                     OptionType.parsed(List.class, OperatorKeys::trustedKeys),
                     List.<String>of(),

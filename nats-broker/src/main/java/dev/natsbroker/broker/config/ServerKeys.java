@@ -64,7 +64,7 @@ public final class ServerKeys {
     public static final Option<Boolean> PROXY_PROTOCOL = TOP.flag("proxy_protocol")
             .fixed("ProxyProtocol")
             .doc(
-                    "whether to accept a [PROXY protocol header](../security.md#proxy-protocol) (v1, v2) on client connections");
+                    "whether to accept a [PROXY protocol header](security.md#proxy-protocol) (v1, v2) on client connections");
     public static final Option<@Nullable TlsOptions> TLS =
             TOP.optional(ListenerKeys.TLS_FOR_CLIENTS, "tls").reloadsSilently().doc("a [`tls` block](#tls)");
     public static final Option<Boolean> ALLOW_NON_TLS =

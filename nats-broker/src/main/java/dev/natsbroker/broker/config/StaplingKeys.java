@@ -31,7 +31,7 @@ final class StaplingKeys {
                     OptionType.custom(String.class, StaplingKeys::mode), StaplingMode.OFF, "mode")
             .reloadsSilently()
             .doc(
-                    "[OCSP stapling](../security.md#ocsp-stapling): `auto`, `must`, `always` or `never`; `ocsp: true`, or a block without a mode, means `auto`",
+                    "[OCSP stapling](security.md#ocsp-stapling): `auto`, `must`, `always` or `never`; `ocsp: true`, or a block without a mode, means `auto`",
                     "`never`");
     static final Option<Duration> CLOCK_SKEW = BLOCK.option(
                     OptionType.custom(Duration.class, StaplingKeys::clockSkew), DEFAULT_CLOCK_SKEW, "allowed_clockskew")

@@ -107,11 +107,11 @@ final class TlsKeys {
                     OptionType.custom(Map.class, OcspPeerKeys::read).withFields(OcspPeerKeys.BLOCK), "ocsp_peer")
             .reloadsSilently()
             .doc(
-                    "[check client certificates for revocation](../security.md#ocsp-peer-verification): `true` or a block");
+                    "[check client certificates for revocation](security.md#ocsp-peer-verification): `true` or a block");
     static final Option<Boolean> CHECK_KNOWN_URLS = BLOCK.option(FLAG, false, "verify_cert_and_check_known_urls")
             .reloadsSilently()
             .doc(
-                    "whether routes or gateways accept only servers with a [certificate for a host](../security.md#known-urls) among their configured URLs");
+                    "whether routes or gateways accept only servers with a [certificate for a host](security.md#known-urls) among their configured URLs");
     static final Option<StaplingMode> STAPLING =
             BLOCK.derived(StaplingMode.OFF, "stapling").reloadsSilently();
     static final Option<Duration> STAPLING_CLOCK_SKEW =

@@ -14,15 +14,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Keeps the promise of {@code docs/security.md} that each {@code nats.conf} works as it stands. */
+/** Keeps the promise of the pages on security that each {@code nats.conf} works as it stands. */
 @Tag("full")
 class SecurityPageTest {
-    private static final Path PAGE = Path.of("../docs/security.md");
+    private static final List<Path> PAGES = List.of(
+            Path.of("../docs/security.md"), Path.of("../docs/auth-callout.md"), Path.of("../docs/reference/security.md"));
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```([\\w ]*)$(.*?)^```$");
 
     /** The blocks that name no language, without what is meant for the proxy. */
     static List<String> examples() throws IOException {
-        List<String> examples = BLOCK.matcher(Files.readString(PAGE))
+        StringBuilder text = new StringBuilder();
+        for (Path page : PAGES) {
+            text.append(Files.readString(page));
+        }
+        List<String> examples = BLOCK.matcher(text)
                 .results()
                 .filter(block -> block.group(1).isEmpty())
                 .map(block -> block.group(2).replaceFirst("(?s)# haproxy\\.cfg.*", ""))

@@ -12,12 +12,12 @@ public enum FindingKind {
             ""),
     DISK_FAILING(
             "servers",
-            "files [cannot be deleted](../operations.md#troubleshooting-the-store)",
+            "files [cannot be deleted](troubleshooting.md#the-store)",
             "[test writes](../monitoring.md#vital-signs) fail, or an fsync takes 30 s"),
     DISK_SLOW("servers", "most fsyncs take over 250 ms for 15 s", ""),
     CLOCK_WRONG(
             "servers",
-            "a clock differs by over 10 s from [the majority's](../operations.md#clock-changes)",
+            "a clock differs by over 10 s from [the majority's](server.md#clock-changes)",
             "no majority agrees on the time"),
     LINK_FLAPPING(
             "servers",
@@ -42,8 +42,8 @@ public enum FindingKind {
             "servers", "JetStream [runs standalone](../replication.md) in a cluster", "a server is also missing"),
     META_NO_LEADER("servers", "", "no reachable meta leader, or the server lags behind"),
     META_NOT_CURRENT("servers", "", "no reachable meta leader, or the server lags behind"),
-    STORE_FAILED("servers", "", "the [store has a problem](../operations.md#troubleshooting-the-store)"),
-    TAKEOVER_INCOMPLETE("servers", "", "the [store has a problem](../operations.md#troubleshooting-the-store)"),
+    STORE_FAILED("servers", "", "the [store has a problem](troubleshooting.md#the-store)"),
+    TAKEOVER_INCOMPLETE("servers", "", "the [store has a problem](troubleshooting.md#the-store)"),
     ACCOUNT_NOT_SERVED("servers", "stored streams belong to no account with JetStream", ""),
     /** How an account learns of a problem of the system. */
     JETSTREAM_IMPAIRED("servers", "", "a server's problem affects your account"),
@@ -63,7 +63,7 @@ public enum FindingKind {
             "a fifth of its lifetime is left, at most 30 days; 30 days for an operator",
             "a twentieth, at most 7 days; 7 days for an operator"),
     STREAM_NO_LEADER("streams", "", "no leader, or most replicas are unreachable"),
-    STREAM_FAILED("streams", "", "the [store has a problem](../operations.md#troubleshooting-the-store)"),
+    STREAM_FAILED("streams", "", "the [store has a problem](troubleshooting.md#the-store)"),
     PARTITION_MISSING("streams", "", "a [partition](#partitioned-streams) does not exist"),
     PARTITION_MISMATCH("streams", "", "partitions or mappings disagree about the count or key"),
     PARTITION_CONFLICT("streams", "", "another stream has the same name or overlapping subjects"),
@@ -103,7 +103,7 @@ public enum FindingKind {
     CONSUMER_STALLED(
             "consumers",
             "delayed retries fill `max_ack_pending`",
-            "`max_ack_pending` is reached and no acks arrive, or [withheld messages](../security.md#denied-messages-of-a-consumer) block the consumer"),
+            "`max_ack_pending` is reached and no acks arrive, or [withheld messages](security.md#denied-messages-of-a-consumer) block the consumer"),
     CONSUMER_REDELIVERING(
             "consumers",
             "a message is unacknowledged after 10 deliveries, and `max_deliver` is unset or above 20",
