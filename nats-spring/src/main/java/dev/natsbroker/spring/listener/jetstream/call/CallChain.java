@@ -45,9 +45,7 @@ public final class CallChain {
         link = handlers.interceptors() == null ? link : intercepted(link, handlers.interceptors());
         link = Interrupts.around(link);
         link = checkingTransactions(link);
-        link = observer.around(link, outcomes::ended);
-        link = followingPublishes(link);
-        this.first = restoringContext(link);
+        this.first = observer.around(link, outcomes::ended);
     }
 
     /** Runs the loop of the worker, and then waits for the publishes of its calls. */
@@ -70,6 +68,7 @@ public final class CallChain {
         } catch (Exception e) { // not one of the handler, since those are outcomes
             ReflectionUtils.rethrowRuntimeException(e);
         }
+        endCall();
     }
 
     /** Answers a message without a call. */
@@ -78,22 +77,13 @@ public final class CallChain {
             counters.handled.countReceived();
         }
         outcomes.reportWithoutCall(delivery, outcome);
-        outcomes.followPublishes(); // those of the error handler
+        endCall();
+    }
+
+    /** The outermost part of the chain. An error handler can publish too, and change the thread's context. */
+    private void endCall() {
+        outcomes.followPublishes();
         context.restore();
-    }
-
-    private Link restoringContext(Link next) {
-        return deliveries -> {
-            next.call(deliveries);
-            context.restore();
-        };
-    }
-
-    private Link followingPublishes(Link next) {
-        return deliveries -> {
-            next.call(deliveries);
-            outcomes.followPublishes();
-        };
     }
 
     /** Repeats a call whose transaction a caught SQL error has undone, and the parts of a batch after any rollback. */
