@@ -106,8 +106,7 @@ final class TlsKeys {
     static final Option<@Nullable OcspPeerOptions> OCSP_PEER = BLOCK.optional(
                     OptionType.custom(Map.class, OcspPeerKeys::read).withFields(OcspPeerKeys.BLOCK), "ocsp_peer")
             .reloadsSilently()
-            .doc(
-                    "[check client certificates for revocation](security.md#ocsp-peer-verification): `true` or a block");
+            .doc("[check client certificates for revocation](security.md#ocsp-peer-verification): `true` or a block");
     static final Option<Boolean> CHECK_KNOWN_URLS = BLOCK.option(FLAG, false, "verify_cert_and_check_known_urls")
             .reloadsSilently()
             .doc(

@@ -18,7 +18,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 class SecurityPageTest {
     private static final List<Path> PAGES = List.of(
-            Path.of("../docs/security.md"), Path.of("../docs/auth-callout.md"), Path.of("../docs/reference/security.md"));
+            Path.of("../docs/security.md"),
+            Path.of("../docs/auth-callout.md"),
+            Path.of("../docs/reference/security.md"));
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```([\\w ]*)$(.*?)^```$");
 
     /** The blocks that name no language, without what is meant for the proxy. */

@@ -34,8 +34,9 @@ class ManualLengthTest {
         try (Stream<Path> files = Files.list(DOCS)) {
             assertThat(files.filter(file -> file.toString().endsWith(".md") && !learning.contains(file)))
                     .isNotEmpty()
-                    .allSatisfy(page ->
-                            assertThat(wordsOf(page)).as("words of " + page + REMEDY).isLessThanOrEqualTo(2_500));
+                    .allSatisfy(page -> assertThat(wordsOf(page))
+                            .as("words of " + page + REMEDY)
+                            .isLessThanOrEqualTo(2_500));
         }
     }
 
