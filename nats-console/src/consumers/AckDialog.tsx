@@ -37,6 +37,10 @@ export function AckDialog({ ack, info, pending, retention, onClose }: AckDialogP
         {info.name} delivers it again as soon as a client asks, which counts as a delivery. If a client is still working
         on it, it may be processed twice.
       </p>
+      <p>
+        A Spring listener that has given up on this message does not call its method again. Retry it with the
+        application's actuator endpoint <code>natsfailed</code> instead.
+      </p>
     </ActionDialog>
   ) : (
     <ActionDialog
