@@ -186,9 +186,10 @@ class PackedDeliveryTest extends JetStreamConformance {
         assertThat(js.packs()).containsExactly(2, 2, 3, 3);
     }
 
-    @Test
-    void shouldShareMessagesEquallyAmongWaitingRequests() {
-        fill(10, "", "'pause_until':'2100-01-01T00:00:00Z'");
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",'metadata':{'broker.dead_letter':'dead.c'}"})
+    void shouldShareMessagesEquallyAmongWaitingRequests(String deadLetters) {
+        fill(10, "", "'pause_until':'2100-01-01T00:00:00Z'" + deadLetters);
         List<Integer> pulls = IntStream.range(0, 3)
                 .mapToObj(each -> js.pull("S", "C", "{'batch':100" + PACKS + "}"))
                 .toList();

@@ -154,7 +154,8 @@ final class Delivery {
         pendingCount.value();
         budget = ROUND * PACKED_PER_SINGLE;
         room.begin();
-        if (!isPush && extensions.order() == null) { // with order by key, the number of messages is not known
+        KeyOrder order = extensions.order();
+        if (!isPush && (order == null || !order.hasKeys())) { // with order by key, the number of messages is not known
             requests.divide(Math.min(deliverable(), budget));
         }
         PausableSender previous = context.host.publisher().sendFor(fullLinks);
