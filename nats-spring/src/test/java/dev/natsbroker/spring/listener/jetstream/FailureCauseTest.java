@@ -24,6 +24,17 @@ class FailureCauseTest {
     }
 
     @Test
+    void shouldLeaveOutTheLoginInAUrl() {
+        IOException root = new IOException("no jdbc:postgresql://app:hunter2@db/x?ssl=true&password=hunter2&a=b");
+
+        assertThat(describe(new IllegalStateException("no bill", root)))
+                .isEqualTo(
+                        "no bill; root cause: java.io.IOException: no jdbc:postgresql://db/x?ssl=true&password=***&a=b");
+        assertThat(describe(new IllegalStateException(root))).doesNotContain("hunter2");
+        assertThat(describe(new IllegalStateException("no order with key=7"))).isEqualTo("no order with key=7");
+    }
+
+    @Test
     void shouldShortenTheMessageRatherThanTheRootCause() {
         String text = describe(new IllegalStateException("x".repeat(5_000), new IOException("bad\r\nname ü")));
 

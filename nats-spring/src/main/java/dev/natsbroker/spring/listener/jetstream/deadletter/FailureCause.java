@@ -1,8 +1,10 @@
 package dev.natsbroker.spring.listener.jetstream.deadletter;
 
+import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.support.JsonValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * An exception as a dead letter names it, in texts that are valid header values.
@@ -16,6 +18,9 @@ public record FailureCause(String type, String message, String root) {
 
     private static final int LONGEST_ROOT = 300;
     private static final String BEFORE_ROOT = "; root cause: ";
+
+    private static final Pattern SECRET_PARAMETER =
+            Pattern.compile("(?i)([?&;][\\w.-]{0,40}(?:password|pwd|secret|token|key|signature|sig)=)[^&;\\s]+");
 
     /** The causes of an exception can form a circle. */
     private static final int DEPTH_MAX = 100;
@@ -34,8 +39,13 @@ public record FailureCause(String type, String message, String root) {
         String reason = root.getMessage();
         return new FailureCause(
                 failure.getClass().getName(),
-                String.valueOf(failure.getMessage()),
-                root.getClass().getName() + (reason == null || reason.isBlank() ? "" : ": " + reason));
+                withoutSecrets(String.valueOf(failure.getMessage())),
+                root.getClass().getName() + (reason == null || reason.isBlank() ? "" : ": " + withoutSecrets(reason)));
+    }
+
+    /** The exception of a driver often quotes its URL, and whoever may read dead letters need not know that login. */
+    private static String withoutSecrets(String text) {
+        return SECRET_PARAMETER.matcher(Secrets.hide(text)).replaceAll("$1***");
     }
 
     /** The message and the root cause, unless the message names that already. To fit, the message is shortened rather than the root cause. */
