@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +55,18 @@ public final class CallPublishes {
         /** Whether the current call has published nothing. */
         public boolean isEmpty() {
             return current == null;
+        }
+
+        /** Runs work whose publishes are not the call's, so that no message waits for them or fails with them. */
+        public <T> T apart(Supplier<T> work) {
+            CallPublishes own = current;
+            current = null;
+            try {
+                return work.get();
+            } finally {
+                take();
+                current = own;
+            }
         }
 
         /** Ends the call; returns null if it has published nothing. */

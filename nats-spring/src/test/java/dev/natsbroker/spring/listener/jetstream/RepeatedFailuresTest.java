@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.LogCapture;
+import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.listener.jetstream.run.StreamListenerContainer;
+import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.util.List;
@@ -95,6 +97,33 @@ class RepeatedFailuresTest {
                 .hasSize(MESSAGES)
                 .filteredOn(trace -> trace != null)
                 .hasSize(1);
+    }
+
+    @Test
+    void shouldFailNoOtherMessageOfABatchWithAPublishOfTheErrorHandler() throws Exception {
+        // given
+        fixture.createStream().publishNumbers(4);
+        JetStreamTemplate template = new JetStreamTemplate(nats.connectionFactory(), new PayloadConverters());
+        List<String> failed = new CopyOnWriteArrayList<>();
+        JetStreamErrorHandler reporting = (message, failure, attempts) -> {
+            failed.add(text(message));
+            var _ = template.publishAsync("without.stream", "failed");
+            return new ErrorAction.Discard("reported");
+        };
+
+        // when
+        fixture.startBatch(
+                fixture.consumerSettings(),
+                fixture.settings().batchSize(4).batchWait(Duration.ofHours(1)).errorHandler(reporting),
+                (messages, ack) -> {
+                    if (messages.size() == 4) {
+                        throw new BatchStoppedException(1, new IllegalStateException("bad"));
+                    }
+                });
+
+        // then
+        fixture.awaitAllAcknowledged(4);
+        assertThat(failed).containsExactly("1");
     }
 
     @Test

@@ -68,7 +68,8 @@ public final class CallChain {
         } catch (Exception e) { // not one of the handler, since those are outcomes
             ReflectionUtils.rethrowRuntimeException(e);
         }
-        endCall();
+        outcomes.followPublishes();
+        context.restore();
     }
 
     /** Answers a message without a call. */
@@ -77,12 +78,6 @@ public final class CallChain {
             counters.handled.countReceived();
         }
         outcomes.reportWithoutCall(delivery, outcome);
-        endCall();
-    }
-
-    /** The outermost part of the chain. An error handler can publish too, and change the thread's context. */
-    private void endCall() {
-        outcomes.followPublishes();
         context.restore();
     }
 

@@ -117,6 +117,7 @@ final class Outcomes {
         if (outcome instanceof Outcome.Failed) {
             Thread.interrupted(); // the flag would fail the nak or the dead letter, and end this worker
             acks.send(); // so that a nak or a dead letter does not overtake them
+            return publishes.apart(() -> decide(delivery, outcome)); // the error handler may publish
         }
         return decide(delivery, outcome);
     }
@@ -140,7 +141,7 @@ final class Outcomes {
     /** Whether the rest of a batch has to wait with this message, which has failed. */
     boolean holdsBack(Batch batch, Delivery delivery, Throwable failure) {
         delivery.answers().checkLimit(delivery);
-        return decision.holdsBack(batch, delivery, failure, stop.get());
+        return publishes.apart(() -> decision.holdsBack(batch, delivery, failure, stop.get()));
     }
 
     /** Ends the collection of a call's publishes. Its successes get their outcome from those. */
