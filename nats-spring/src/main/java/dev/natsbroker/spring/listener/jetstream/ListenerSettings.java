@@ -256,7 +256,7 @@ public record ListenerSettings(
             return this;
         }
 
-        /** Limits only a push consumer without acknowledgements, and the {@code max_ack_pending} of a new consumer. */
+        /** Limits only a listener without acknowledgements or progress signals, and the {@code max_ack_pending} of a new consumer. */
         private int defaultPrefetch() {
             long batches = batchSize == null ? 0 : (long) batchSize * concurrency;
             return (int) Math.min(Integer.MAX_VALUE, Math.max(DEFAULT_PREFETCH, batches));

@@ -11,6 +11,9 @@ import dev.natsbroker.spring.topology.PartitionProvisioning;
 import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamOptions;
+import io.nats.client.Message;
+import io.nats.client.PullSubscribeOptions;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerLimits;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -224,24 +228,72 @@ class PrefetchTest {
     }
 
     @Test
-    void shouldGrowWithLimitedDeliveriesAndWithoutProgressSignals() throws Exception {
+    void shouldGrowWithLimitedDeliveries() throws Exception {
         fixture.createStream().publishNumbers(MANY);
 
-        StreamListenerContainer listener = growBeyond(
-                USUAL,
-                fixture.consumerSettings().maxDeliver(3),
-                fixture.settings().progress(false));
+        StreamListenerContainer listener =
+                growBeyond(USUAL, fixture.consumerSettings().maxDeliver(3), fixture.settings());
 
         assertThat(listener.getJetStreamState().inFlight()).isLessThanOrEqualTo(900);
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"PULL", "ORDERED"})
-    void shouldGrowWithoutAcknowledgements(DeliveryMode mode) throws Exception {
-        fixture.createStream().publishNumbers(MANY);
+    @CsvSource({"PULL, NONE, true", "ORDERED, NONE, true", "PULL, AUTO, false"})
+    void shouldHoldLittleOfWhatItCanNeitherReturnNorKeep(DeliveryMode mode, AckMode ackMode, boolean progress)
+            throws Exception {
+        fixture.createStream().publishNumbers(5_000);
+        AtomicInteger calls = new AtomicInteger();
+        AtomicInteger most = new AtomicInteger();
 
-        growBeyond(
-                1_000, fixture.consumerSettings().mode(mode), fixture.settings().ackMode(AckMode.NONE));
+        start(
+                fixture.consumerSettings().mode(mode),
+                fixture.settings().ackMode(ackMode).progress(progress),
+                held -> {
+                    most.accumulateAndGet(held, Math::max);
+                    calls.incrementAndGet();
+                    LockSupport.parkNanos(1_000);
+                });
+
+        await().until(() -> calls.get() == 5_000);
+        assertThat(most).hasValueLessThanOrEqualTo(USUAL + 1);
+    }
+
+    @Test
+    void shouldKeepTheOrderWhenItReturnsMessagesASecondTime() throws Exception {
+        // given: an earlier run has returned many messages, and the listener is in its first call
+        fixture.createStream().publishNumbers(300);
+        List<Message> earlier = fixture.connection()
+                .jetStream()
+                .subscribe(
+                        null,
+                        PullSubscribeOptions.builder().stream(fixture.stream())
+                                .configuration(ConsumerConfiguration.builder()
+                                        .durable(fixture.consumer())
+                                        .ackWait(JetStreamFixture.ACK_WAIT)
+                                        .build())
+                                .build())
+                .fetch(100, Duration.ofMinutes(1));
+        earlier.forEach(Message::nak);
+        fixture.connection().flush(Duration.ofMinutes(1));
+        List<Integer> handled = new CopyOnWriteArrayList<>();
+        CountDownLatch mayReturn = new CountDownLatch(1);
+        StreamListenerContainer listener = fixture.container(
+                nats.connectionFactory(), fixture.consumerSettings(), fixture.settings(), (message, ack) -> {
+                    handled.add(Integer.valueOf(JetStreamFixture.text(message)));
+                    JetStreamFixture.awaitLatch(mayReturn);
+                });
+        listener.setDefaultPrefetch(true);
+        listener.start();
+        await().until(() -> listener.getJetStreamState().inFlight() >= 100 && !handled.isEmpty());
+
+        // when
+        listener.pause();
+        listener.resume();
+        mayReturn.countDown();
+
+        // then
+        fixture.awaitAllAcknowledged(300);
+        assertThat(handled).hasSize(300).isSorted();
     }
 
     @Test

@@ -49,7 +49,7 @@ public final class Handling {
     private final List<WorkerWatch> watches;
     private final CountDownLatch ended;
 
-    /** Without acknowledgements, this is the only bound on the queue of a push consumer. */
+    /** Without acknowledgements, this is the only bound on the queue. */
     private final @Nullable Room room;
 
     /** Whether a rejected message will be received again. */
@@ -71,8 +71,7 @@ public final class Handling {
         this.clock = parts.clock();
         this.queue = new DeliveryQueue<>(clock);
         this.onReleased = onReleased;
-        boolean sourceSetsLimit = parts.hasDefaultPrefetch() && parts.consumer().mode() != DeliveryMode.PUSH;
-        this.room = acknowledged ? null : new Room(sourceSetsLimit ? Integer.MAX_VALUE : settings.prefetch());
+        this.room = acknowledged ? null : new Room(settings.prefetch());
         this.ordered = parts.consumer().mode() == DeliveryMode.ORDERED;
         this.takesSlices = handlers.batch() != null
                 && handlers.selector() == null

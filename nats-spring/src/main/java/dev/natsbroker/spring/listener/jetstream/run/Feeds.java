@@ -79,6 +79,9 @@ final class Feeds implements ConsumerFeed.Run, PartitionFollower.Reader {
                         ? new HandlingRate(
                                 parts.counters().finished, parts.clock().nanoTime())
                         : null);
+        if (!settings.progress() || !JetStreamConsumption.isAcknowledged(parts.consumer(), settings)) {
+            capacity.holdAtMostPrefetch();
+        }
         this.parts = parts;
         this.shared = new ConsumerFeed.Shared(parts, connection, handlers, handling, capacity, this);
         this.rules = JetStreamConsumption.partitionRules(parts.consumer(), parts.settings());

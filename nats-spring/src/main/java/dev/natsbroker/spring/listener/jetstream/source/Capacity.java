@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream.source;
 
+import dev.natsbroker.spring.client.pull.PackedMessage;
+import io.nats.client.Message;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,9 @@ public final class Capacity {
     private volatile long averageBytes;
     private volatile long maxAckPending;
     private volatile int limit;
+    private volatile int ceiling = Integer.MAX_VALUE;
+    private volatile boolean mayTakeBack;
+    private volatile boolean takesBack;
 
     /**
      * @param held how many messages the container holds
@@ -45,17 +50,47 @@ public final class Capacity {
         maxAckPending = sum;
     }
 
+    /** Keeps the rule within the fixed prefetch, for a listener that can neither return what it holds nor extend its ack wait. */
+    public void holdAtMostPrefetch() {
+        ceiling = prefetch;
+    }
+
+    /**
+     * Called when a source opens. A server redelivers in the order of the naks, so a listener that took only some of the returned messages would
+     * put those behind the others when it stops again. One that keeps the order therefore takes them all, until a new message arrives.
+     */
+    void beginToTakeBack() {
+        mayTakeBack = rate != null && rule.threads() == 1;
+    }
+
+    /** Called with the last message of each arrival, before {@link #noteArrival}. */
+    void noteLast(Message message) {
+        if (mayTakeBack && message.isJetStream()) {
+            takesBack = PackedMessage.deliveriesOf(message) > 1;
+            mayTakeBack = takesBack;
+        }
+    }
+
     /** Notes that so many messages have arrived, with so many bytes in all, before the container holds them. */
     void noteArrival(int messages, long bytes, long nowNanos) {
         long average = averageBytes;
         averageBytes = average + (bytes / messages - average) * Math.min(messages, AVERAGED) / AVERAGED;
-        adapt(nowNanos);
+        adapt(messages, nowNanos);
     }
 
     /** Called before a request, and when the container has finished all that it held. */
     public void adapt(long nowNanos) {
+        adapt(0, nowNanos);
+    }
+
+    private void adapt(int arriving, long nowNanos) {
+        int now = held.get();
+        long returned = takesBack ? 2L * (now + arriving) : 0;
         int fitting = rate != null
-                ? rule.limit(rate.measure(held.get() > 0, nowNanos), maxAckPending, averageBytes)
+                ? rule.limit(
+                        Math.min(ceiling, Math.max(returned, rate.measure(now > 0, nowNanos))),
+                        maxAckPending,
+                        averageBytes)
                 : (int) Math.min(prefetch, Math.max(least, PrefetchRule.BYTES_MAX / Math.max(1, averageBytes)));
         if (fitting != limit) {
             limit = fitting;

@@ -108,6 +108,7 @@ public final class PullSource implements MessageSource {
 
     @Override
     public void open() {
+        capacity.beginToTakeBack();
         inbound.subscribe(inbox + "*", null);
         locked(() -> {
             open = true;
@@ -144,6 +145,7 @@ public final class PullSource implements MessageSource {
             onPack(message);
         } else if (status == null) {
             long size = message.consumeByteCount();
+            capacity.noteLast(message);
             capacity.noteArrival(1, size, heardNanos);
             onPassed(1, size, sink.accept(message));
         } else if (!message.getSubject().equals(probeSubject())) {
@@ -162,6 +164,7 @@ public final class PullSource implements MessageSource {
             return;
         }
         int count = pack.messages().size();
+        capacity.noteLast(pack.messages().getLast());
         capacity.noteArrival(count, pack.chargedBytes(), heardNanos);
         onPassed(count, pack.chargedBytes(), sink.acceptAll(pack.messages()));
     }
