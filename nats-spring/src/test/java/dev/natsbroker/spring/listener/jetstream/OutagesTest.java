@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -281,6 +282,34 @@ class OutagesTest {
         fixture.awaitAllAcknowledged(5);
         assertThat(List.copyOf(handled)).isEqualTo(numbers(5));
         assertThat(fixture.deadLetterCount()).isZero();
+    }
+
+    @Test
+    void shouldReturnTheMessageFirstAlsoIfAPauseComesDuringItsCall() throws Exception {
+        // given: the second call is slow to fail, as with a timeout
+        fixture.publishNumbers(5);
+        CountDownLatch called = new CountDownLatch(2);
+        CountDownLatch mayFail = new CountDownLatch(1);
+        StreamListenerContainer listener = fixture.start(fixture.consumerSettings(), pausing(), (message, ack) -> {
+            called.countDown();
+            if (called.getCount() == 0) {
+                JetStreamFixture.awaitLatch(mayFail);
+            }
+            throw refusal();
+        });
+        await().until(() ->
+                called.getCount() == 0 && listener.getJetStreamState().inFlight() == 5);
+
+        // when
+        listener.pause();
+        mayFail.countDown();
+
+        // then
+        await().until(() -> listener.getJetStreamState().inFlight() == 0);
+        isDown = false;
+        fixture.start(fixture.consumerSettings(), pausing(), this::callService);
+        fixture.awaitAllAcknowledged(5);
+        assertThat(List.copyOf(handled)).isEqualTo(numbers(5));
     }
 
     @Test

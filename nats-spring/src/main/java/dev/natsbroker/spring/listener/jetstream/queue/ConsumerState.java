@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -27,6 +28,7 @@ public final class ConsumerState implements HeldPack.Receiver<ListenerDelivery> 
     private final Answers answers;
     private final AdmissionRules rules;
     private final Queue<ListenerDelivery> parked = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger repeats = new AtomicInteger();
 
     /** Null unless the consumer's ack policy is all. */
     private volatile @Nullable AckFloor floor;
@@ -68,6 +70,9 @@ public final class ConsumerState implements HeldPack.Receiver<ListenerDelivery> 
     }
 
     public void moveTo(Admission next) {
+        if (next == Admission.RECEIVING) {
+            returnParked();
+        }
         admission = next;
     }
 
@@ -125,9 +130,26 @@ public final class ConsumerState implements HeldPack.Receiver<ListenerDelivery> 
         parked.add(delivery);
     }
 
+    /** A call begins that is repeated during an outage. If it fails again, its messages must go back before the others. */
+    void beginRepeat() {
+        repeats.incrementAndGet();
+    }
+
+    void endRepeat() {
+        if (repeats.decrementAndGet() == 0 && admission == Admission.CLOSED) {
+            returnParked();
+        }
+    }
+
     /** Returns the held messages to the server, so that other instances receive them immediately. */
     public void giveBack() {
         admission = Admission.CLOSED;
+        if (repeats.get() == 0) {
+            returnParked();
+        }
+    }
+
+    private synchronized void returnParked() {
         List<ListenerDelivery> lost = new ArrayList<>();
         for (ListenerDelivery delivery = parked.poll(); delivery != null; delivery = parked.poll()) {
             if (delivery.mustStay()) {

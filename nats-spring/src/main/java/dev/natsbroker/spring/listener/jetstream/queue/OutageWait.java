@@ -31,6 +31,9 @@ final class OutageWait {
     /** Empty during a call. Guarded by itself. */
     private final List<ListenerDelivery> waiting = new ArrayList<>();
 
+    /** The consumers of the call that is being repeated. */
+    private List<ConsumerState> repeating = List.of();
+
     private volatile @Nullable ListenerWait state;
 
     OutageWait(ListenerParts parts, Supplier<Stop> stop) {
@@ -53,6 +56,7 @@ final class OutageWait {
                 }
             }
         }
+        endRepeat();
         try {
             outage.awaitNextCall(() -> stop.get() == Stop.NOT_BEGUN && isWaiting());
         } catch (InterruptedException e) {
@@ -62,8 +66,16 @@ final class OutageWait {
             List<ListenerDelivery> left = new ArrayList<>(waiting);
             waiting.clear();
             left.removeIf(Delivery::isSettled);
+            repeating = left.stream().map(ListenerDelivery::consumer).distinct().toList();
+            repeating.forEach(ConsumerState::beginRepeat);
             return left;
         }
+    }
+
+    private void endRepeat() {
+        List<ConsumerState> ended = repeating;
+        repeating = List.of();
+        ended.forEach(ConsumerState::endRepeat);
     }
 
     private Outage note(Paused paused) {
@@ -84,6 +96,7 @@ final class OutageWait {
 
     /** Called when no delivery is left to be repeated. */
     void end() {
+        endRepeat();
         ListenerWait ended = state;
         state = null;
         if (ended != null && ended.outage().duration().compareTo(NOTABLE) >= 0) {
