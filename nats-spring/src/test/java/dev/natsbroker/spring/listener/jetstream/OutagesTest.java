@@ -390,7 +390,7 @@ class OutagesTest {
         await().until(() -> {
             nats.clientTime().advance(STEP);
             problems.add(listener.getProblem());
-            return log.tracesBelow("more times within a minute").size() >= 3;
+            return log.tracesBelow("within a minute").size() >= 3;
         });
 
         // then

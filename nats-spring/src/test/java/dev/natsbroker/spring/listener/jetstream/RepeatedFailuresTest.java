@@ -151,5 +151,6 @@ class RepeatedFailuresTest {
                 .map(nak -> Duration.ofNanos(Long.parseLong(nak.replaceAll("\\D", "")))
                         .toSeconds())
                 .startsWith(2L, 4L, 8L, 16L, 30L, 30L);
+        assertThat(log.tracesBelow("which is redelivered after")).hasSize(4);
     }
 }

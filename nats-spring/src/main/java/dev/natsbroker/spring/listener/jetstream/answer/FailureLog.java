@@ -17,6 +17,9 @@ public final class FailureLog {
     private static final Logger log = OneLineLogger.of(FailureLog.class);
     private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
+    /** The first message with a failure shows its retries, as many as it has by default, so that one can follow it to its end. */
+    private static final int RETRIES_SHOWN = 4;
+
     private final Map<Kind, Repeats> recent = new HashMap<>();
 
     /** What follows from a failure. */
@@ -43,7 +46,8 @@ public final class FailureLog {
             Class<?> rootType,
             @Nullable StackTraceElement origin) {}
 
-    private record Repeats(long sinceNanos, long count, Delivery last, Throwable failure) {}
+    /** @param shown how many lines the message {@code first} has had */
+    private record Repeats(long sinceNanos, long count, Delivery last, Throwable failure, String first, int shown) {}
 
     /** Counts a failure, and returns whether it is new, so that the caller has to log it. */
     public boolean isNew(Consequence consequence, Delivery delivery, Throwable failure, long nowNanos) {
@@ -52,12 +56,17 @@ public final class FailureLog {
         Kind kind = new Kind(consequence, failure.getClass(), root.getClass(), trace.length == 0 ? null : trace[0]);
         synchronized (recent) {
             Repeats before = recent.get(kind);
-            recent.put(
-                    kind,
-                    before == null
-                            ? new Repeats(nowNanos, 0, delivery, failure)
-                            : new Repeats(before.sinceNanos, before.count + 1, delivery, failure));
-            return before == null;
+            if (before == null) {
+                recent.put(kind, new Repeats(nowNanos, 0, delivery, failure, delivery.toString(), 1));
+                return true;
+            }
+            boolean isShown = consequence == Consequence.RETRY
+                    && before.shown < RETRIES_SHOWN
+                    && before.first.equals(delivery.toString());
+            long count = before.count + (isShown ? 0 : 1);
+            int shown = before.shown + (isShown ? 1 : 0);
+            recent.put(kind, new Repeats(before.sinceNanos, count, delivery, failure, before.first, shown));
+            return isShown;
         }
     }
 
@@ -70,7 +79,7 @@ public final class FailureLog {
                     return each;
                 }
                 log(listener, kind, each);
-                return new Repeats(nowNanos, 0, each.last, each.failure);
+                return new Repeats(nowNanos, 0, each.last, each.failure, each.first, each.shown);
             });
         }
     }
@@ -85,7 +94,8 @@ public final class FailureLog {
 
     private static void log(String listener, Kind kind, Repeats repeats) {
         if (repeats.count > 0) {
-            String text = "Listener '" + listener + "' has failed " + repeats.count + " more times within a minute, "
+            String often = repeats.count == 1 ? "once more" : repeats.count + " more times";
+            String text = "Listener '" + listener + "' has failed " + often + " within a minute, "
                     + kind.consequence.text + ". The last time was on " + repeats.last + ": " + repeats.failure;
             if (kind.consequence.level == Level.ERROR) {
                 log.error(text);
