@@ -255,7 +255,7 @@ class PrefetchTest {
                 });
 
         await().until(() -> calls.get() == 5_000);
-        assertThat(most).hasValueLessThanOrEqualTo(USUAL + 1);
+        assertThat(most).hasValueBetween(1, USUAL);
     }
 
     @Test
