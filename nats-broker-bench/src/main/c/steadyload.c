@@ -6,6 +6,9 @@
 // usage: steadyload MODE --ports PORT[,PORT...]  (the publisher takes the first, and the receiver the second)
 //                   [--rate N | --window N [--msgs MAX]] [--seconds MAX] [--size BYTES] [--stream NAME] [--streams K] [--consumer NAME]
 //                   [--user U --pass P]  (logs in, with TLS)
+//                   [--push N]           (each stream has N push consumers, which deliver to push.STREAM.0 and so on)
+//                   [--lag N]            (the consumer may be that many messages behind the window)
+//                   [--ids 1]            (gives messages an id)
 //                   [--retry 1]          (gives messages an id, repeats those without an answer, and takes the next port after a close)
 //                   [--samples FILE]     (gets a Sample for each message)
 // modes: stream   publishes to load.NAME0 .. load.NAME(K-1) in turn; with --consumer, the receiver pulls and acknowledges each message
@@ -14,8 +17,7 @@
 //        flood    core messages to the receiver
 //        shake    connects, logs in and closes, one connection after the other
 // output: a line with the start on the monotonic clock, and at the end one of JSON. SIGINT ends the sending early.
-#include "steady/publisher.h"
-#include "steady/receiver.h"
+#include "steady/pushed.h"
 #include <poll.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -27,7 +29,9 @@ static volatile sig_atomic_t interrupted;
 
 static void onInterrupt(int number) { interrupted = number; }
 
-static long inFlight(void) { return sent - (hasReceiver() && delivered < answered ? delivered : answered); }
+static long inFlight(void) { return sent - ((hasReceiver() || pushers) && delivered < answered ? delivered : answered); }
+
+static int isWindowFull(void) { return sent - answered >= window || inFlight() >= window + lag; }
 
 // At high rates a few messages are due together, since waking up for each would take a core from the servers.
 static double dueTime(long number) {
@@ -39,7 +43,7 @@ static void sendDueBy(double time) {
     while (sent < msgs) {
         double due = rate ? dueTime(sent) : time;
         if (due >= maxSeconds) msgs = sent;
-        else if (rate ? due > time : inFlight() >= window) return;
+        else if (rate ? due > time : isWindowFull()) return;
         else if (kind == FLOOD) publishBlock();
         else publishNext(due, time);
     }
@@ -113,6 +117,7 @@ int main(int argc, char **argv) {
     prepareMessages();
     startPublisher();
     if (hasReceiver()) startReceiver();
+    if (pushers) subscribeToPushed();
     origin = now();
     printf("%.6f\n", origin / 1e9);
     fflush(stdout);

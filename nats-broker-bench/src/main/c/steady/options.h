@@ -2,10 +2,10 @@
 #pragma once
 #include "tls.h"
 
-enum { MAX_PORTS = 16, MAX_STREAMS = 10000, MIN_SIZE = 10 };
+enum { MAX_PORTS = 16, MAX_STREAMS = 10000, MAX_PUSHERS = 16, MIN_SIZE = 10 };
 
 static enum { STREAM, REQUEST, DRAIN, FLOOD, SHAKE, MODES } kind;
-static int ports[MAX_PORTS], portCount, streams = 1, retry;
+static int ports[MAX_PORTS], portCount, streams = 1, retry, pushers, lag;
 static double rate; // 0: a closed loop
 static const char *consumer, *samplesFile;
 
@@ -36,6 +36,9 @@ static void readOption(const char *name, char *value) {
     else if (!strcmp(name, "--stream")) stream = value;
     else if (!strcmp(name, "--streams")) streams = atoi(value);
     else if (!strcmp(name, "--consumer")) consumer = value;
+    else if (!strcmp(name, "--push")) pushers = atoi(value);
+    else if (!strcmp(name, "--lag")) lag = atoi(value);
+    else if (!strcmp(name, "--ids")) dedupe = atoi(value);
     else if (!strcmp(name, "--retry")) retry = atoi(value);
     else if (!strcmp(name, "--user")) user = value;
     else if (!strcmp(name, "--pass")) pass = value;
@@ -50,6 +53,7 @@ static void readOptions(int argc, char **argv) {
     for (int i = 2; i < argc; i += 2) readOption(argv[i], argv[i + 1]);
     if (!portCount || size < MIN_SIZE || streams < 1 || streams > MAX_STREAMS)
         fail("it needs --ports, a --size from 10, and from 1 to 10000 --streams", "");
+    if (pushers < 0 || pushers > MAX_PUSHERS || (pushers && (consumer || retry))) fail("--push takes up to 16, without --consumer and --retry", "");
     if (rate) msgs = rate * (maxSeconds + 1) + 1;
     if (user) enableTls();
 }

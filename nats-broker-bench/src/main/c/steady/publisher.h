@@ -18,7 +18,7 @@ static void putHeadWithId(Conn *c, long number) {
 static void publish(long number) {
     Conn *c = &publisher.conn;
     if (kind == REQUEST) print(c, "PUB core.load _INBOX.p%d.%ld %d\r\n", runId, number, size);
-    else if (retry) putHeadWithId(c, number);
+    else if (retry || dedupe) putHeadWithId(c, number);
     else print(c, "PUB load.%s%ld _INBOX.p%d.%ld %d\r\n", stream, number % streams, runId, number, size);
     putPayload(c, number);
     if (retry) resendAt[number] = elapsed() + RESEND_AFTER_SILENCE;

@@ -46,7 +46,7 @@ def target_options(deployment: Deployment, streams: Streams | None) -> dict[str,
     if deployment.login:
         options.update({"user": deployment.login.user, "pass": deployment.login.password})
     if streams:
-        options.update(stream=streams.prefix, streams=len(streams.names))
+        options.update(stream=streams.prefix, streams=len(streams.names), push=streams.push_consumers)
         if streams.have_consumers:
             options.update(consumer=CONSUMER)
     return options

@@ -110,6 +110,23 @@ def restart_each(bench: Bench) -> Row:
     return {"signalled_at": signalled, "healthy_after": healthy, "note": f"healthy after {', '.join(f'{each:.1f}' for each in healthy)} s"}
 
 
+def pushed(rate: int, count: int, consumers: int, bench: Bench) -> Row:
+    """The warm-up is more of the same load, as in the OpenMessaging Benchmark."""
+    streams = Streams(bench.api, "P", bench.scaled(count))
+    streams.add_push_consumers(consumers)
+    return bench.open_loop(rate, streams, lead=bench.warm_up_seconds)
+
+
+def work_queue(size: int, bench: Bench, **config: object) -> Row:
+    streams = Streams(bench.api, "Q", retention="workqueue", **config)
+    streams.add_consumers(deliver_policy="all")
+    load = {"size": size, "window": 250, "lag": 2000, "ids": 1}
+    bench.run("stream", streams, **load, seconds=bench.warm_up_seconds / 2)
+    row = bench.closed_loop("stream", streams, 1, **load, seconds=bench.seconds / 4)
+    streams.delete()
+    return row
+
+
 GROUPS = [
     Group(servers=1, secure=False, scenarios={
         "cold": Scenario(cold, "the first 30 s of a server, at 1,000 a second"),
@@ -117,6 +134,21 @@ GROUPS = [
         "one1k": Scenario(partial(at_limit, 1000), "the same at 1,000 a second"),
         "request": Scenario(request, "5,000 core requests a second, of 128 bytes"),
         "backlog": Scenario(backlog, "one1k, while another consumer reads 1 GB that is not in the page cache"),
+    }),
+    Group(servers=1, secure=False, scenarios={
+        "push30k": Scenario(partial(pushed, 30_000, 1, 1), "30,000 a second on a new server, to a push consumer on the publisher's connection"),
+    }),
+    Group(servers=1, secure=False, scenarios={
+        "push100x3": Scenario(partial(pushed, 5000, 100, 3), "the same at 5,000 a second, to 100 streams with three consumers each"),
+    }),
+    Group(servers=3, secure=False, scenarios={
+        "r3-push": Scenario(partial(pushed, 10_000, 1, 1), "the same at 10,000 a second, to one stream with three replicas"),
+    }),
+    Group(servers=1, secure=False, scenarios={
+        "queue1k": Scenario(partial(work_queue, 1 << 10), "a work queue and its consumer, with message ids and 250 in flight"),
+        "queue64k": Scenario(partial(work_queue, 64 << 10), "the same with 64 KiB"),
+        "queue128k": Scenario(partial(work_queue, 128 << 10), "the same with 128 KiB"),
+        "async128k": Scenario(partial(work_queue, 128 << 10, persist_mode="async"), "the same with persist_mode: async"),
     }),
     Group(servers=1, secure=True, scenarios={
         "handshakes": Scenario(partial(twice, handshakes), "connections with TLS, as fast as they go"),

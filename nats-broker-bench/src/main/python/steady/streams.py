@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import json
 import time
 from typing import Iterator
@@ -51,7 +52,7 @@ class Streams:
     def __init__(self, api: Api, prefix: str, count: int = 1, **config: object) -> None:
         self.api, self.prefix = api, prefix
         self.names = [f"{prefix}{number}" for number in range(count)]
-        self.have_consumers = False
+        self.have_consumers, self.push_consumers = False, 0
         for name in self.names:
             api.request(f"STREAM.CREATE.{name}", {"name": name, "subjects": [f"load.{name}"], "num_replicas": len(api.deployment.members), **config})
 
@@ -64,6 +65,16 @@ class Streams:
         for name in self.names:
             self.api.request(f"CONSUMER.CREATE.{name}.{CONSUMER}", {"stream_name": name, "config": config})
         self.have_consumers = True
+
+    def add_push_consumers(self, count: int) -> None:
+        for name, number in itertools.product(self.names, range(count)):
+            config = {"durable_name": f"p{number}", "ack_policy": "explicit", "deliver_subject": f"push.{name}.{number}", "deliver_group": "workers"}
+            self.api.request(f"CONSUMER.CREATE.{name}.p{number}", {"stream_name": name, "config": config})
+        self.push_consumers = count
+
+    def delete(self) -> None:
+        for name in self.names:
+            self.api.request(f"STREAM.DELETE.{name}")
 
     @contextlib.contextmanager
     def consumed(self, **config: object) -> Iterator[Streams]:
