@@ -93,7 +93,9 @@ final class MessageBatch implements Runnable {
 
     private void ensure(int space) {
         if (bytes.length - length < space) {
-            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + space));
+            int needed = length + space;
+            int doubled = needed <= KEPT_BYTES_MAX ? Math.min(bytes.length * 2, KEPT_BYTES_MAX) : bytes.length * 2;
+            bytes = Arrays.copyOf(bytes, Math.max(doubled, needed));
         }
         if ((count + 1) * FIELDS > fields.length) {
             fields = Arrays.copyOf(fields, fields.length * 2);

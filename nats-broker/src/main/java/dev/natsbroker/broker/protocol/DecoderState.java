@@ -42,17 +42,28 @@ public final class DecoderState {
         frameLength = whole;
     }
 
-    void append(byte[] source, int from, int count) {
+    void append(byte[] source, int from, int count, SpareFrame spare) {
         byte[] target = bytes;
         int needed = length + count;
-        if (target == null) {
-            target = new byte[Math.max(needed, FIRST_CAPACITY)];
-        } else if (needed > target.length) {
-            target = Arrays.copyOf(target, grownCapacity(target.length, needed));
+        if (target == null || needed > target.length) {
+            target = largerArray(needed, spare);
         }
         System.arraycopy(source, from, target, length, count);
         bytes = target;
         length = needed;
+    }
+
+    private byte[] largerArray(int needed, SpareFrame spare) {
+        byte[] held = bytes;
+        byte[] lent = spare.take(frameLength, needed);
+        if (held == null) {
+            return lent == null ? new byte[Math.max(needed, FIRST_CAPACITY)] : lent;
+        }
+        if (lent == null) {
+            return Arrays.copyOf(held, grownCapacity(held.length, needed));
+        }
+        System.arraycopy(held, 0, lent, 0, length);
+        return lent;
     }
 
     /** Doubles the capacity, but never beyond the operation's length; a client that only announces a size causes no allocation for it. */

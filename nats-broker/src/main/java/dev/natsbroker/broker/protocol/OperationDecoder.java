@@ -14,6 +14,8 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
     /** The connection is closing; nothing after this operation is decoded. */
     static final int STOP = -2;
 
+    private final SpareFrame spare = new SpareFrame();
+
     /** The total length of the operation that {@link #decodeOperation} found incomplete, or 0 if unknown. */
     private int incompleteLength;
     /** How many bytes of an incomplete operation must be buffered; padding after PING is not. */
@@ -46,8 +48,8 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
                 if (hasMore && position > from) {
                     break;
                 }
-                state.append(bytes, position, Math.min(to - position, incompleteKept));
                 state.frameLength(incompleteLength);
+                state.append(bytes, position, Math.min(to - position, incompleteKept), spare);
                 return to - from;
             }
             position = next;
@@ -62,13 +64,15 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
             int take = state.frameLength() > 0
                     ? Math.min(state.frameLength() - state.length(), to - position)
                     : ControlLine.lengthThroughLineEnd(bytes, position, to);
-            state.append(bytes, position, take);
+            state.append(bytes, position, take, spare);
             position += take;
             if (state.length() < state.frameLength() - 1) {
                 break; // the operation is already checked one byte before its end, because that byte must be a CR
             }
-            int next = nextOperation(connection, state.bytes(), 0, state.length());
+            byte[] kept = state.bytes();
+            int next = nextOperation(connection, kept, 0, state.length());
             if (next != INCOMPLETE) {
+                spare.giveBack(kept);
                 state.clear();
                 return next == STOP ? to : position;
             }
