@@ -39,6 +39,22 @@ class ReadAheadTest {
     }
 
     @Test
+    void shouldReadEachLargeMessageOnce() {
+        int count = 40;
+        FileStreamStore store = filledAndOpenedAgain(count, 128 << 10);
+        AtomicInteger reads = new AtomicInteger();
+        rig.disk.failReads(file -> reads.incrementAndGet() < 0);
+
+        StoredMessage message = new StoredMessage();
+        for (long sequence = 1; sequence <= count; sequence++) {
+            assertThat(store.read(sequence, message)).isTrue();
+            assertThat(message.timeNanos()).isEqualTo(sequence);
+        }
+
+        assertThat(reads).hasValueBetween(count, count + 3);
+    }
+
+    @Test
     void shouldOfferTheBufferedMessagesExceptDeletedAndDamagedOnesAndChangeNothing() throws IOException {
         FileStreamStore store = filledAndOpenedAgain();
         store.remove(2_002, false);
@@ -68,14 +84,18 @@ class ReadAheadTest {
     }
 
     private FileStreamStore filledAndOpenedAgain() {
+        return filledAndOpenedAgain(MESSAGES, 128);
+    }
+
+    private FileStreamStore filledAndOpenedAgain(int count, int size) {
         rig.options = new FileStoreOptions(8 << 20, 1 << 16, 8 << 20, 2, DiskIndexOptions.DEFAULT);
         FileStreamStore store = rig.create();
         NewMessage message = new NewMessage();
         byte[] subject = {'s'};
-        for (int i = 1; i <= MESSAGES; i++) {
+        for (int i = 1; i <= count; i++) {
             message.subject(subject, 0, subject.length);
             message.headers(subject, 0, 0);
-            message.payload(Arrays.copyOf(("<" + i + ">").getBytes(ISO_8859_1), 128), 0, 128);
+            message.payload(Arrays.copyOf(("<" + i + ">").getBytes(ISO_8859_1), size), 0, size);
             message.sequence = i;
             message.timeNanos = i;
             store.append(message);

@@ -17,6 +17,9 @@ public final class SegmentReader {
     /** To read across a gap of this size costs less than a further read. A filter leaves such gaps. */
     private static final int GAP_MAX = 4 << 10;
 
+    /** Such a record is read with only the header of the next. A window would end within a later record, which would then be read again. */
+    private static final int LARGE_RECORD = READ_MAX / 4;
+
     /** A window whose buffer has grown larger for a large message is not retained. */
     private static final int KEPT_MAX = 1 << 20;
 
@@ -126,7 +129,11 @@ public final class SegmentReader {
             return false;
         }
         if (!window.holds(segment, offset, length)) {
-            fill(window, segment, offset, Math.max(length, nextSize(window)));
+            fill(
+                    window,
+                    segment,
+                    offset,
+                    length < LARGE_RECORD ? Math.max(length, nextSize(window)) : length + RecordCodec.HEADER);
             local = 0;
         }
         return found(window.buffer, local) && codec.isIntact(buffer, local, window.length);
