@@ -2,6 +2,7 @@ package dev.natsbroker.broker.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.natsbroker.broker.account.AccountTraffic;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.link.Inbound;
@@ -427,6 +428,21 @@ public final class ClientConnection extends LinkHandler implements MessageSender
     @Override
     public String label() {
         return label.text();
+    }
+
+    /** The account under which monitoring shows it. Any thread. */
+    public String accountName() {
+        return session.login().accountName();
+    }
+
+    /** What it has published. Any thread. */
+    public AccountTraffic.Count received() {
+        return new AccountTraffic.Count(inMessages, inBytes);
+    }
+
+    /** What was delivered to it. Any thread. */
+    public AccountTraffic.Count sent() {
+        return new AccountTraffic.Count(link.messages(), link.messageBytes());
     }
 
     /** A snapshot for monitoring. Any thread. */

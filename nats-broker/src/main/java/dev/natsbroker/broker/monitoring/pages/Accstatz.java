@@ -3,7 +3,6 @@ package dev.natsbroker.broker.monitoring.pages;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.AccountTraffic;
 import dev.natsbroker.broker.connection.ClientConnection;
-import dev.natsbroker.broker.connection.ClientSnapshot;
 import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.monitoring.BrokerView;
@@ -26,10 +25,8 @@ public final class Accstatz {
             return new OfClients(traffic.received(ConnectionKind.CLIENT), traffic.sent(ConnectionKind.CLIENT));
         }
 
-        OfClients plus(ClientSnapshot.Traffic open) {
-            return new OfClients(
-                    received.plus(new AccountTraffic.Count(open.inMessages(), open.inBytes())),
-                    sent.plus(new AccountTraffic.Count(open.outMessages(), open.outBytes())));
+        OfClients plus(ClientConnection open) {
+            return new OfClients(received.plus(open.received()), sent.plus(open.sent()));
         }
     }
 
@@ -73,8 +70,7 @@ public final class Accstatz {
         List<ClientConnection> open = view.clients()
                 .openWhile(() -> accounts.forEach(account -> byAccount.put(account.name(), OfClients.closed(account))));
         for (ClientConnection client : open) {
-            ClientSnapshot snapshot = client.snapshot(false);
-            byAccount.computeIfPresent(snapshot.account(), (name, sum) -> sum.plus(snapshot.traffic()));
+            byAccount.computeIfPresent(client.accountName(), (name, sum) -> sum.plus(client));
         }
         return byAccount;
     }
