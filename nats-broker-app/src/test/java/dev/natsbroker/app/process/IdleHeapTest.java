@@ -9,9 +9,10 @@ class IdleHeapTest {
     private static final long MIB = 1 << 20;
 
     private long used = 20 * MIB;
+    private long size = 256 * MIB;
     private long nanos;
     private int collections;
-    private final IdleHeap heap = new IdleHeap(() -> used, () -> nanos, () -> {
+    private final IdleHeap heap = new IdleHeap(() -> used, () -> size, () -> nanos, () -> {
         collections++;
         used = 40 * MIB;
     });
@@ -35,7 +36,7 @@ class IdleHeapTest {
     void shouldCollectWhatTheStartHasLeft() {
         // given
         used = 200 * MIB;
-        IdleHeap started = new IdleHeap(() -> used, () -> nanos, () -> collections++);
+        IdleHeap started = new IdleHeap(() -> used, () -> size, () -> nanos, () -> collections++);
 
         // when
         for (int i = 0; i < IdleHeap.QUIET_LOOKS; i++) {
@@ -43,6 +44,21 @@ class IdleHeapTest {
         }
 
         // then
+        assertThat(collections).isOne();
+    }
+
+    @Test
+    void shouldCollectOnceForAHeapThatHasGrownWithoutLeavingGarbage() {
+        // given
+        quiet(100);
+        int whileUnchanged = collections;
+
+        // when
+        size += 100 * MIB;
+        quiet(100);
+
+        // then
+        assertThat(whileUnchanged).isZero();
         assertThat(collections).isOne();
     }
 
