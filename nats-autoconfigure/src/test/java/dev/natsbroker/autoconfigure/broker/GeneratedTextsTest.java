@@ -243,7 +243,10 @@ class GeneratedTextsTest {
         if (value instanceof Duration time) {
             return time.isZero()
                     ? "0s"
-                    : GoFormat.duration(time).replaceFirst("(?<=m)0s$", "").replaceFirst("(?<=h)0m$", "");
+                    : GoFormat.duration(time)
+                            .replaceFirst("(?<=m)0s$", "")
+                            .replaceFirst("(?<=h)0m$", "")
+                            .replace('µ', 'u');
         } else if (value instanceof Number bytes
                 && bytes.longValue() > 0
                 && (form == PropertyForm.SIZE || form == PropertyForm.SIGNED_SIZE)) {

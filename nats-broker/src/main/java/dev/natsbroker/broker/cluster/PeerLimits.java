@@ -35,7 +35,7 @@ public record PeerLimits(
                 Objects.requireNonNullElse(writeDeadline, options.timing().writeDeadline());
         int line = options.limits().maxControlLineBytes() * LINE_FACTOR;
         return new PeerLimits(
-                new LinkLimits(options.limits().maxPendingBytes(), deadline.toNanos(), true, true),
+                new LinkLimits(options.limits().maxPendingBytes(), deadline.toNanos(), true, true, 0),
                 ping.toNanos(),
                 pingMax,
                 handshake.toNanos(),

@@ -1,10 +1,12 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.option.ConfigEntry;
 import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.config.option.OptionBlock;
 import dev.natsbroker.broker.config.option.OptionType;
 import dev.natsbroker.broker.config.option.PropertyForm;
+import java.time.Duration;
 
 /** The options for the limits of the server, a connection and a message. */
 public final class LimitKeys {
@@ -13,6 +15,7 @@ public final class LimitKeys {
 
     private static final int TOKENS_MAX = 255;
     private static final int CONNECT_LINE_WITH_TOKENS = 64 << 10;
+    private static final Duration READ_PAUSE_MAX = Duration.ofMillis(10);
     private static final OptionType<Integer> INT_SIZE =
             OptionType.of(Integer.class, PropertyForm.SIZE, entry -> between(0, Integer.MAX_VALUE, entry));
 
@@ -61,6 +64,14 @@ public final class LimitKeys {
             .reloadsSilently()
             .doc(
                     "whether to drop messages for a client or server whose buffer is full, instead of stalling the publisher; also disables [coalesced reads](performance.md#coalesced-reads)");
+    public static final Option<Duration> READ_PAUSE = TOP.option(
+                    OptionType.DURATION, Duration.ofNanos(100_000), "read_pause")
+            .range((name, pause) -> pause.isNegative() || pause.compareTo(READ_PAUSE_MAX) > 0
+                    ? "read_pause " + GoFormat.duration(pause) + " is out of range: use 0s (no pause) to 10ms"
+                    : null)
+            .reloads()
+            .doc(
+                    "time between two [coalesced reads](performance.md#coalesced-reads) of a client that sends many small packets, up to `10ms`; `0s` disables them");
     public static final Option<Boolean> DISABLE_MATCH_CACHE = TOP.flag("disable_sublist_cache", "no_sublist_cache")
             .fixed("NoSublistCache")
             .doc("whether to disable the subscription cache; [without effect](#accepted-without-effect)");

@@ -86,8 +86,9 @@ public final class Inbound implements PausableSender {
         } finally {
             loop.currentRead().end();
         }
-        if (reader.allowsCoalescing() && coalescing.countRead(size, System.nanoTime()) && mayPauseBriefly()) {
-            stall(ReadCoalescing.PAUSE_NANOS);
+        long pause = reader.allowsCoalescing() ? link.limits().readPauseNanos() : 0;
+        if (pause > 0 && coalescing.countRead(size, System.nanoTime(), pause) && mayPauseBriefly()) {
+            stall(pause);
         }
     }
 

@@ -8,6 +8,11 @@ package dev.natsbroker.broker.link;
  * @param closeAtWriteDeadline whether the connection is closed when the deadline is exceeded
  * @param stallFastProducers whether publishers are stalled before the connection is closed; if not, messages for a nearly full peer are
  *     dropped
+ * @param readPauseNanos the pause between {@linkplain ReadCoalescing coalesced} reads; 0 for none
  */
 public record LinkLimits(
-        long maxPending, long writeDeadlineNanos, boolean closeAtWriteDeadline, boolean stallFastProducers) {}
+        long maxPending,
+        long writeDeadlineNanos,
+        boolean closeAtWriteDeadline,
+        boolean stallFastProducers,
+        long readPauseNanos) {}
