@@ -34,7 +34,9 @@ import io.micrometer.observation.ObservationFilter;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationPredicate;
 import io.micrometer.observation.ObservationRegistry;
+import io.nats.client.Connection;
 import io.nats.client.Message;
+import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -300,6 +302,28 @@ class NatsObservationAutoConfigurationTest {
 
             assertThat(Objects.requireNonNull(timed).getContext().getParentObservation())
                     .isSameAs(parent);
+        });
+    }
+
+    @Test
+    void shouldRunTheCallbackOfATimedRequestInTheCallersObservation() {
+        withStarter().run(context -> {
+            ObservationRegistry registry = context.getBean(ObservationRegistry.class);
+            Connection connection = context.getBean(Connection.class);
+            Subscription requests = connection.subscribe("asked");
+            Observation parent = Observation.createNotStarted("checkout", registry);
+
+            CompletableFuture<Boolean> isInParent = parent.observe(() -> context.getBean(NatsTemplate.class)
+                    .requestAsync("asked", "", String.class)
+                    .thenApply(reply -> parent.equals(registry.getCurrentObservation())));
+            connection.publish(requests.nextMessage(Wait.LIMIT).getReplyTo(), null);
+
+            assertThat(isInParent).succeedsWithin(Wait.LIMIT).isEqualTo(true);
+            assertThat(context.getBean(MeterRegistry.class)
+                            .get("nats.request")
+                            .timer()
+                            .count())
+                    .isOne();
         });
     }
 

@@ -15,6 +15,12 @@ record CallerTrace(Observation caller) {
                 : NONE;
     }
 
+    /** The same on the calling thread, for an observation that only records meters, and would have to create its context first. */
+    static CallerTrace ofTimed(Observation send) {
+        Observation current = send.getObservationRegistry().getCurrentObservation();
+        return current == null ? NONE : new CallerTrace(current);
+    }
+
     /** Runs the stages of the future in that trace. */
     @SuppressWarnings({"try", "NullAway"}) // a future can hold null
     <T> void complete(CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {

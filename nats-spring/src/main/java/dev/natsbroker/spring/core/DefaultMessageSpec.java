@@ -212,19 +212,20 @@ final class DefaultMessageSpec implements MessageSpec {
         if (!observations.selectsMessage()) {
             return action.apply(message);
         }
-        OutboundMessage traced = withOwnHeaders(message);
-        Observation observation = observation(NatsObservation.REQUEST, traced).start();
+        Observation timed = observations.timed(NatsObservation.REQUEST, subject, template);
+        OutboundMessage sent = timed == null ? withOwnHeaders(message) : message;
+        Observation observation = (timed == null ? observation(NatsObservation.REQUEST, sent) : timed).start();
+        CallerTrace caller = timed == null ? CallerTrace.of(observation) : CallerTrace.ofTimed(timed);
         try {
             CompletableFuture<T> result = new CompletableFuture<>();
-            CompletableFuture<?> _ = action.apply(traced)
+            CompletableFuture<?> _ = action.apply(sent)
                     .whenComplete((reply, failure) -> {
                         if (failure != null) {
                             observation.error(failure);
                         }
                         observation.stop();
                     })
-                    .whenComplete(
-                            (reply, failure) -> CallerTrace.of(observation).complete(result, reply, failure));
+                    .whenComplete((reply, failure) -> caller.complete(result, reply, failure));
             return result;
         } catch (RuntimeException e) {
             observation.error(e);
