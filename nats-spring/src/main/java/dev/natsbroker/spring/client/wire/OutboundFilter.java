@@ -149,7 +149,7 @@ public final class OutboundFilter {
         while (at < lineEnd && bytes[at] != ' ') {
             at++;
         }
-        while (at < lineEnd && !Ascii.startsWith(bytes, at, lineEnd, MARKED_REPLY)) {
+        while (at < lineEnd && (bytes[at] != MARKED_REPLY[0] || !Ascii.startsWith(bytes, at, lineEnd, MARKED_REPLY))) {
             at++;
         }
         return at < lineEnd;
