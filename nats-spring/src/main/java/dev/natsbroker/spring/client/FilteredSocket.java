@@ -28,7 +28,7 @@ public class FilteredSocket extends SocketDataPort {
     @Override
     public void afterConstruct(Options options) {
         super.afterConstruct(options);
-        filter = InboundFilter.of(super::read, options);
+        filter = InboundFilter.of(super::read, options, () -> ReplyInbox.of(connection));
         outbound = new OutboundFilter(super::write);
         showAnnouncements(options, () -> connection);
     }
@@ -64,7 +64,7 @@ public class FilteredSocket extends SocketDataPort {
         @Override
         public void afterConstruct(Options options) {
             super.afterConstruct(options);
-            filter = InboundFilter.of(super::read, options);
+            filter = InboundFilter.of(super::read, options, () -> ReplyInbox.of(connection));
             outbound = new OutboundFilter(super::write);
             showAnnouncements(options, () -> connection);
         }

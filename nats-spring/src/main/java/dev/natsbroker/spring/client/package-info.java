@@ -31,6 +31,11 @@
  *       <td>publishing in bulk, and an option to discard the outgoing queue at a reconnect
  *   <tr><td>Its statistics can be counted up, and its headers are serialized with an empty line at the end.
  *       <td>the same, and {@code PackingSenderTest.shouldAddAnIdToPackedAndSingleMessagesAlike}<td>publishing in bulk
+ *   <tr><td>Its reader queues all messages of one read before the next, and counts the bytes that each has on the wire.
+ *       <td>{@code ReplyInboxTest.shouldCompleteARequestAfterEarlierMessagesAreQueued}, {@code ReplyInboxTest.shouldCountAsJnatsDoes}
+ *       <td>a handler on the reader thread
+ *   <tr><td>A dispatcher ignores a second subscription of its default handler to a subject, but refuses it during a drain.
+ *       <td>{@code ReplyInboxTest.shouldNotSendARequestDuringADrain}<td>a status for a draining connection
  *   <tr><td>Copies of its headers share the lists in the field {@code valuesMap}, which {@code ValueLists} in {@code support} reads.
  *       <td>{@code MessageHeadersTest.shouldLeaveCopiedInstructionsBehindOnEveryWay}<td>an attachment that copies of headers keep
  *   <tr><td>A clone of a {@code PublishAck} with another sequence is a whole acknowledgement.

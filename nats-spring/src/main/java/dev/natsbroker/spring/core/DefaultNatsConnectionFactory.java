@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.NatsScheduler;
 import dev.natsbroker.spring.client.ClientOptions;
 import dev.natsbroker.spring.client.GrowingThreads;
+import dev.natsbroker.spring.client.ReplyInbox;
 import dev.natsbroker.spring.client.producer.Producer;
 import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.client.producer.PublishCounts;
@@ -224,6 +225,7 @@ public final class DefaultNatsConnectionFactory
         boolean isFiltered = FilteringDataPort.isUsedBy(made.getOptions());
         producer = Producers.start(
                 made, new Producer.Settings(jetStreamOptions, scheduler, publishCounts, isFiltered, partitionRoutes));
+        ReplyInbox.addTo(made);
         preparations.begin();
     }
 

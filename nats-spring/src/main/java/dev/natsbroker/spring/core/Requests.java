@@ -2,7 +2,8 @@ package dev.natsbroker.spring.core;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.client.AgentTrace;
-import dev.natsbroker.spring.client.RequestTimeouts;
+import dev.natsbroker.spring.client.ReplyInbox;
+import dev.natsbroker.spring.client.UnboundedExecutor;
 import dev.natsbroker.spring.client.producer.Producers;
 import dev.natsbroker.spring.partition.PartitionedMessage;
 import dev.natsbroker.spring.support.OutboundMessage;
@@ -45,14 +46,24 @@ final class Requests {
         }
     }
 
+    private interface Requester {
+        CompletableFuture<Message> request(
+                Connection connection, String subject, @Nullable Headers headers, byte[] body, Duration timeout);
+    }
+
     private static CompletableFuture<Message> send(
-            Connection connection, String subject, @Nullable Headers headers, byte[] body, Duration timeout) {
+            Requester requester,
+            Connection connection,
+            String subject,
+            @Nullable Headers headers,
+            byte[] body,
+            Duration timeout) {
         OutboundMessage.requireFits(connection, subject, headers, body);
         PartitionedMessage addressed = Producers.address(connection, subject, headers);
         try {
             return addressed == null
-                    ? connection.requestWithTimeout(subject, headers, body, timeout)
-                    : connection.requestWithTimeout(addressed.subject(), addressed.headers(), body, timeout);
+                    ? requester.request(connection, subject, headers, body, timeout)
+                    : requester.request(connection, addressed.subject(), addressed.headers(), body, timeout);
         } catch (IllegalStateException e) {
             throw notSent(connection, subject, e);
         }
@@ -68,7 +79,8 @@ final class Requests {
 
     static Message request(
             Connection connection, String subject, @Nullable Headers headers, byte[] body, Duration timeout) {
-        CompletableFuture<Message> reply = send(connection, subject, headers, body, timeout);
+        CompletableFuture<Message> reply =
+                send(Connection::requestWithTimeout, connection, subject, headers, body, timeout);
         try {
             return reply.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
@@ -90,7 +102,10 @@ final class Requests {
             byte[] body,
             Duration timeout,
             Executor continuations) {
-        return RequestTimeouts.limit(send(connection, subject, headers, body, timeout), timeout)
+        // An executor of the application may block, or run a task on the calling thread, which must not be the reader.
+        Requester requester =
+                continuations instanceof UnboundedExecutor ? ReplyInbox::request : ReplyInbox::requestThroughJnats;
+        return send(requester, connection, subject, headers, body, timeout)
                 .handleAsync(
                         (reply, failure) -> {
                             if (failure != null) {

@@ -2,6 +2,8 @@ package dev.natsbroker.spring.client.wire;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.Arrays;
+
 /**
  * A view of one line that the server has sent. Reused for each line, so that reading allocates nothing. Owned by the reader thread.
  *
@@ -109,6 +111,19 @@ final class ControlLine {
 
     int payloadSize() {
         return size - headerSize;
+    }
+
+    /** The bytes of the whole message, with this line and the last line end. */
+    long messageSize() {
+        return (long) (hasHeaders ? HMSG.length : MSG.length) + (end - subjectStart) + size + 2;
+    }
+
+    boolean subjectEndsWith(char last) {
+        return bytes[subjectEnd - 1] == last;
+    }
+
+    boolean hasSid(byte[] sid) {
+        return Arrays.equals(sid, 0, sid.length, bytes, subjectEnd + 1, sidEnd);
     }
 
     boolean hasReply() {

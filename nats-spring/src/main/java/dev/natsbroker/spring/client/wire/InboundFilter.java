@@ -4,12 +4,15 @@ import io.nats.client.Options;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stands between a socket and the client library's reader, which ends at the first message that it cannot parse. Owned by the reader thread.
  *
  * <p>Bytes are read into the caller's buffer and inspected there. Only the <em>head</em> of a message, its control line and headers, is looked
  * at; the payload is skipped by its size. A head that is not complete is held back until it is, and one that is not readable is replaced.
+ * The marked messages of a {@link ReplyReceiver} do not pass: they go to the {@link ReplyReader}.
  */
 public final class InboundFilter {
     private static final int HELD_CAPACITY = 1024;
@@ -24,6 +27,7 @@ public final class InboundFilter {
 
     private final Source source;
     private final MessageRepair repair;
+    private final ReplyReader replies;
     private final ControlLine line = new ControlLine();
 
     /** Inspected bytes that the caller gets next. */
@@ -38,18 +42,21 @@ public final class InboundFilter {
     /** How many of the next bytes belong to a message whose head has been inspected. */
     private long unexamined;
 
-    InboundFilter(Source source, MessageRepair repair) {
+    InboundFilter(Source source, MessageRepair repair, Supplier<@Nullable ReplyReceiver> receiver) {
         this.source = source;
         this.repair = repair;
+        this.replies = new ReplyReader(receiver);
     }
 
-    public static InboundFilter of(Source source, Options options) {
-        return new InboundFilter(source, MessageRepair.of(options));
+    /** {@code receiver} gives null while the connection has none. */
+    public static InboundFilter of(Source source, Options options, Supplier<@Nullable ReplyReceiver> receiver) {
+        return new InboundFilter(source, MessageRepair.of(options), receiver);
     }
 
     /** Blocks until it has at least one byte; returns their number, or -1 at the end of the stream. */
     public int read(byte[] into, int offset, int length) throws IOException {
         while (!ready.hasRemaining()) {
+            replies.deliver(); // only now has jnats queued the messages that came before them
             int passed = heldLength < length ? readInPlace(into, offset, length) : readLongHead();
             if (passed != 0) {
                 return passed;
@@ -96,20 +103,49 @@ public final class InboundFilter {
         return 0;
     }
 
-    /** Returns how many bytes pass as they are. They are followed by a replacement in {@link #ready}, if any, and the rest is held. */
+    /** Returns how many bytes pass, now at {@code from}. They are followed by a replacement in {@link #ready}, if any, and the rest is held. */
     private int inspect(byte[] bytes, int from, int to) {
         int position = from;
+        int passedEnd = from;
         while (true) {
             int skipped = (int) Math.min(unexamined, to - position);
+            if (replies.isInReply()) {
+                replies.append(bytes, position, position + skipped);
+            } else {
+                passedEnd = pass(bytes, position, position + skipped, passedEnd);
+            }
             position += skipped;
             unexamined -= skipped;
             int next = position == to ? INCOMPLETE : inspectHead(bytes, position, to);
-            if (next == INCOMPLETE || ready.hasRemaining()) {
+            if (next != INCOMPLETE && replies.takes(line)) {
+                beginReply(bytes, next);
+            } else if (next == INCOMPLETE || ready.hasRemaining()) {
                 needsInput = next == INCOMPLETE;
                 hold(bytes, needsInput ? position : next, to);
-                return position - from;
+                return passedEnd - from;
+            } else {
+                passedEnd = pass(bytes, position, next, passedEnd);
             }
             position = next;
+        }
+    }
+
+    /** Closes the gap that replies have left, and returns the new end of the bytes that pass. */
+    private static int pass(byte[] bytes, int from, int to, int passedEnd) {
+        if (passedEnd != from) {
+            System.arraycopy(bytes, from, bytes, passedEnd, to - from);
+        }
+        return passedEnd + to - from;
+    }
+
+    private void beginReply(byte[] bytes, int headEnd) {
+        if (ready.hasRemaining()) {
+            byte[] replacement = ready.array();
+            ready = ByteBuffer.allocate(0);
+            line.read(replacement, 0, replacement.length);
+            replies.begin(line, replacement, replacement.length);
+        } else {
+            replies.begin(line, bytes, headEnd);
         }
     }
 

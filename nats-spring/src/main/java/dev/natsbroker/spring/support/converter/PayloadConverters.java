@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.support.converter;
 
 import io.nats.client.Message;
+import io.nats.client.impl.Headers;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,9 @@ public final class PayloadConverters {
     private final List<PayloadConverter> converters;
     private final MessageConverterBeans beans;
     private final boolean namesClasses;
+
+    /** Those neither change nor pass on the headers that they read. */
+    private final boolean hasOnlyBuiltIn;
 
     /** Creates an instance that supports only byte arrays and strings. */
     public PayloadConverters() {
@@ -49,12 +53,15 @@ public final class PayloadConverters {
         this.converters = List.copyOf(all);
         this.beans = beans;
         this.namesClasses = true;
+        this.hasOnlyBuiltIn = all.stream()
+                .allMatch(each -> each.getClass().getPackageName().equals(PayloadConverters.class.getPackageName()));
     }
 
     private PayloadConverters(PayloadConverters other, boolean namesClasses) {
         this.converters = other.converters;
         this.beans = other.beans;
         this.namesClasses = namesClasses;
+        this.hasOnlyBuiltIn = other.hasOnlyBuiltIn;
     }
 
     /**
@@ -168,7 +175,19 @@ public final class PayloadConverters {
      * @throws PayloadConversionException if no converter supports the type, or the payload is not valid for it
      */
     public <T> T read(Message message, Type type) {
-        return read(Payload.of(message), type);
+        Payload payload = Payload.of(message);
+        return read(hasOnlyBuiltIn ? payload : withOwnHeaders(payload), type);
+    }
+
+    /** Replies share read-only headers. The copy constructor would still share their lists of values. */
+    private static Payload withOwnHeaders(Payload payload) {
+        Headers headers = payload.headers();
+        if (headers == null || !headers.isReadOnly()) {
+            return payload;
+        }
+        Headers own = new Headers();
+        headers.forEach(own::put);
+        return new Payload(payload.bytes(), payload.contentType(), own);
     }
 
     /**

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.natsbroker.spring.LogCapture;
+import io.nats.client.Message;
 import io.nats.client.support.IncomingHeadersProcessor;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
@@ -31,6 +33,27 @@ class InboundFilterTest {
 
     private long now;
     private final MessageRepair repair = new MessageRepair("test", MAX_LINE, () -> now);
+    private final ByteArrayOutputStream passed = new ByteArrayOutputStream();
+
+    private final List<String> replies = new ArrayList<>();
+
+    private final ReplyReceiver receiver = new ReplyReceiver() {
+        @Override
+        public byte[] sid() {
+            return Ascii.bytes("9");
+        }
+
+        @Override
+        public void receive(Message reply, long size) {
+            String head = reply.isStatusMessage()
+                    ? "" + reply.getStatus().getCode()
+                    : reply.hasHeaders() ? reply.getHeaders().getFirst("A") : "none";
+            replies.add(reply.getSubject() + " " + head + " " + new String(reply.getData(), ISO_8859_1));
+            passedBeforeReply = passed.size();
+        }
+    };
+
+    private int passedBeforeReply;
 
     static Stream<String> readable() {
         return Stream.of(
@@ -102,6 +125,41 @@ class InboundFilterTest {
                 msg("_INBOX.a 1", messageGet("NATS/1.0\r\nCity: K%F6ln\r\n\r\n")));
     }
 
+    static Stream<Arguments> replies() {
+        return Stream.of(
+                arguments(msg("r- 9", ""), "r- none "),
+                arguments(msg("r- 9 again", BROKEN), "r- none " + BROKEN),
+                arguments(hmsg("r- 9", "NATS/1.0\r\nA: b\r\n\r\n", "x".repeat(3_000)), "r- b " + "x".repeat(3_000)),
+                arguments(
+                        hmsg("r- 9", "NATS/1.0\r\nA: " + "b".repeat(3_000) + "\r\n\r\n", "tea"),
+                        "r- " + "b".repeat(3_000) + " tea"),
+                arguments(hmsg("r- 9", "NATS/1.0 503\r\nA: b\r\n\r\n", ""), "r- 503 "),
+                arguments(hmsg("r- 9", "NATS/1.0\r\nA: K\u00f6ln\r\n\r\n", "tea"), "r- K%F6ln tea"),
+                arguments(
+                        msg("r- 9", messageGet("NATS/1.0\r\nA: K\u00f6ln\r\n\r\n")),
+                        "r- none " + messageGet("NATS/1.0\r\nA: K%F6ln\r\n\r\n")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("replies")
+    void shouldTakeRepliesAndPassTheRest(String wire, String reply) throws IOException {
+        String others = msg("r- 19", "of another subscription") + "PING\r\n" + msg("r 9", "not marked");
+        String last = hmsg("last- 9", "NATS/1.0\r\nA: c\r\n\r\n", "end");
+
+        assertFiltered(wire + wire + others + wire + last, others);
+
+        assertThat(replies).containsExactly(reply, reply, reply, "last- c end", reply, reply, reply, "last- c end");
+    }
+
+    @Test
+    void shouldPassEarlierMessagesBeforeItDeliversAReply() throws IOException {
+        String earlier = msg("a 1", "tea");
+
+        filter(earlier + msg("r- 9", ""), 1_000, 1_000);
+
+        assertThat(passedBeforeReply).isEqualTo(earlier.length());
+    }
+
     @Test
     void shouldWarnOnceInTenSecondsAndCountTheOthers() throws IOException {
         filter(BROKEN.repeat(3), 1_000, 1_000);
@@ -158,8 +216,11 @@ class InboundFilterTest {
     private String filter(String wire, int socketBytes, int bufferBytes) throws IOException {
         ByteArrayInputStream socket = new ByteArrayInputStream(wire.getBytes(ISO_8859_1));
         InboundFilter filter = new InboundFilter(
-                (into, offset, length) -> socket.read(into, offset, Math.min(length, socketBytes)), repair);
-        ByteArrayOutputStream passed = new ByteArrayOutputStream();
+                (into, offset, length) -> socket.read(into, offset, Math.min(length, socketBytes)),
+                repair,
+                () -> receiver);
+        passed.reset();
+        replies.clear();
         byte[] buffer = new byte[3 + bufferBytes];
         for (int count = filter.read(buffer, 3, bufferBytes); count >= 0; count = filter.read(buffer, 3, bufferBytes)) {
             passed.write(buffer, 3, count);
