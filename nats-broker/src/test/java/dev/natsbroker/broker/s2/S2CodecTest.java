@@ -69,6 +69,23 @@ class S2CodecTest {
     }
 
     @Test
+    @Tag("full")
+    void shouldRestoreWhatItCompressedForStorage() {
+        for (int i = 0; i < 300; i++) {
+            byte[] data = sample(i % 20 == 0 ? S2Encoder.INPUT_MAX : 1 + random.nextInt(1 << random.nextInt(17)));
+            chunk(sample(1_000), S2Level.BETTER); // leaves its positions in the tables
+            System.arraycopy(data, 0, encoder.input(), 0, data.length);
+
+            int length = encoder.encodeForStorage(data.length);
+
+            assertThat(readerOf(Arrays.copyOf(encoder.output(), length)).next())
+                    .as("seed %d, sample %d", SEED, i)
+                    .isEqualTo(data);
+            assertThat(length).isLessThanOrEqualTo(data.length + 8);
+        }
+    }
+
+    @Test
     void shouldReadSnappy() {
         byte[] data = sample(30_000);
         ByteBuf block = Unpooled.wrappedBuffer(new byte[40_000]).clear();
