@@ -120,6 +120,11 @@ public final class JetStreamKeys {
             .doc(
                     "whether [leaders return](../replication.md#leaders-return) to a server after its restart; no effect on a single server");
 
+    public static final Option<Boolean> COMPRESS_SEGMENTS = BLOCK.option(OptionType.BOOLEAN, false, "compress_segments")
+            .fixed("JetStreamCompressSegments")
+            .doc(
+                    "whether streams with `compression: s2` [compress whole segments](../internals/store-format.md#compressed-segments) instead of each message; [prevents a rollback](../upgrading.md#rolling-back) to 0.10.0");
+
     public static final Option<Integer> LANES = BLOCK.number(0, "lanes")
             .withoutKey()
             .fixed("JetStreamLanes")

@@ -114,7 +114,7 @@ final class PackageTable {
         row("jetstream.blob", "disk");
         row("jetstream.journal", "jetstream.blob", "jetstream.journal.legacy", "disk", "runtime");
         jetStreamRow("jetstream.store", "jetstream.journal", "jetstream.model");
-        jetStreamRow("jetstream.store.file.format", "jetstream.blob", "jetstream.store");
+        jetStreamRow("jetstream.store.file.format", "jetstream.blob", "jetstream.store", "s2");
         fileStoreRow("jetstream.store.file.state");
         fileStoreRow("jetstream.store.file.lsm");
         fileStoreRow("jetstream.store.file.subjects", "jetstream.store.file.state", "jetstream.store.file.lsm");

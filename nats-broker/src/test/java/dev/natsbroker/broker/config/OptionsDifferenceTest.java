@@ -224,6 +224,7 @@ class OptionsDifferenceTest {
                 "sync: '5s'|SyncAlways: old=true, new=false",
                 "strict: false|NoJetStreamStrict: old=false, new=true",
                 "election_timeout: \"3s\"|JetStreamElectionTimeout: old=1s, new=3s",
+                "compress_segments: true|JetStreamCompressSegments: old=false, new=true",
                 "unique_tag: x|JetStreamUniqueTag: old=, new=x",
                 "request_queue_limit: 5|JetStreamRequestQueueLimit: old=10000, new=5",
                 "info_queue_limit: 5|JetStreamInfoQueueLimit: old=10000, new=5",

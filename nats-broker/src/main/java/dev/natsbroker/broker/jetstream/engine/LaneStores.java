@@ -18,6 +18,7 @@ import dev.natsbroker.broker.jetstream.model.FailureText;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.model.StoreCompression;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
@@ -107,7 +108,27 @@ final class LaneStores implements StreamStores {
 
     /** The context for a file store that writes to {@code log}. */
     FileStoreContext fileContext(CommandLog log) {
-        return new FileStoreContext(setup.disk(), log, setup.storage().background(), options, indexMemory);
+        return fileContext(log, setup.storage().compressesSegments());
+    }
+
+    /** The context for a store that a takeover fills. It compresses each payload, for which the takeover has estimated the space. */
+    FileStoreContext stagingContext(CommandLog log) {
+        return fileContext(log, false);
+    }
+
+    private FileStoreContext fileContext(CommandLog log, boolean compressesSegments) {
+        return new FileStoreContext(
+                setup.disk(),
+                log,
+                setup.storage().background(),
+                options,
+                indexMemory,
+                compressesSegments ? LaneStores::isCompressed : null);
+    }
+
+    /** Read from the store, because no stream runs on that of a follower. */
+    private static boolean isCompressed(byte[] definition) {
+        return StreamDefinition.fromBytes(definition).config().compression() == StoreCompression.S2;
     }
 
     @Override

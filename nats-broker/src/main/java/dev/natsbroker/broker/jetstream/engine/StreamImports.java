@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
+import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.metadata.ConsumerStates;
 import java.io.IOException;
@@ -42,21 +43,21 @@ public final class StreamImports {
     /** Creates a store in {@code directory}, or opens the one that is there. Only its checkpoints are durable. */
     public FileStreamStore stage(Path directory, StreamDefinition definition) throws IOException {
         if (setup.disk().exists(directory)) {
-            FileStreamStore store = open(directory, NO_LOG);
+            FileStreamStore store = open(directory, stores.stagingContext(NO_LOG));
             store.asset().secure();
             return store;
         }
         long asset = setup.random().nextLong() & Long.MAX_VALUE;
         return FileStreamStore.create(
-                stores.fileContext(NO_LOG),
+                stores.stagingContext(NO_LOG),
                 directory,
                 asset,
                 definition.config().name(),
                 definition.toBytes());
     }
 
-    private FileStreamStore open(Path directory, CommandLog log) throws IOException {
-        FileStreamStore store = FileStreamStore.open(stores.fileContext(log), directory, ConsumerStates.USUAL, true);
+    private static FileStreamStore open(Path directory, FileStoreContext context) throws IOException {
+        FileStreamStore store = FileStreamStore.open(context, directory, ConsumerStates.USUAL, true);
         store.asset().endReplay(false, 0, false);
         return store;
     }
@@ -78,7 +79,7 @@ public final class StreamImports {
         setup.disk().syncDirectory(Objects.requireNonNull(directory.getParent()));
         setup.disk().syncDirectory(Objects.requireNonNull(staged.getParent()));
         LaneResources lane = stores.leastLoaded();
-        FileStreamStore store = open(directory, lane.local().commands());
+        FileStreamStore store = open(directory, stores.fileContext(lane.local().commands()));
         lane.streams().incrementAndGet();
         return new JetStreamRecovery.Recovered(directory, store, StreamDefinition.fromBytes(store.meta()), lane);
     }

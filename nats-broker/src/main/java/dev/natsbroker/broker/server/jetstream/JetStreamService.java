@@ -5,6 +5,7 @@ import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
+import dev.natsbroker.broker.config.JetStreamKeys;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.jetstream.api.ApiContext;
 import dev.natsbroker.broker.jetstream.api.JetStreamApi;
@@ -205,7 +206,7 @@ public final class JetStreamService implements JetStreamView, Service {
                 environment.random(),
                 server.log(),
                 environment.disk(),
-                StorageParts.standard(),
+                StorageParts.standard(options.get(JetStreamKeys.COMPRESS_SEGMENTS)),
                 broker.accounts()::systemAccount);
     }
 

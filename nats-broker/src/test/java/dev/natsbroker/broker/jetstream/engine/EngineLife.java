@@ -73,21 +73,31 @@ final class EngineLife implements AutoCloseable {
     record Heard(String inbox, String subject, @Nullable String reply, String headers, String payload) {}
 
     /** What stays the same in all lives of a history, or changes between them. */
-    record Shape(int lanes, boolean syncAlways, JournalOptions journal, FileStoreOptions files, boolean isEncrypted) {
+    record Shape(
+            int lanes,
+            boolean syncAlways,
+            JournalOptions journal,
+            FileStoreOptions files,
+            boolean isEncrypted,
+            boolean compressesSegments) {
         Shape(int lanes, boolean syncAlways, JournalOptions journal, FileStoreOptions files) {
-            this(lanes, syncAlways, journal, files, false);
+            this(lanes, syncAlways, journal, files, false, false);
         }
 
         Shape withBlobs(BlobOptions blobs) {
-            return new Shape(lanes, syncAlways, journal.withBlobs(blobs), files, isEncrypted);
+            return new Shape(lanes, syncAlways, journal.withBlobs(blobs), files, isEncrypted, compressesSegments);
         }
 
         Shape withLanes(int count) {
-            return new Shape(count, syncAlways, journal, files, isEncrypted);
+            return new Shape(count, syncAlways, journal, files, isEncrypted, compressesSegments);
         }
 
         Shape encrypted(boolean encrypts) {
-            return new Shape(lanes, syncAlways, journal, files, encrypts);
+            return new Shape(lanes, syncAlways, journal, files, encrypts, compressesSegments);
+        }
+
+        Shape compressingSegments() {
+            return new Shape(lanes, syncAlways, journal, files, isEncrypted, true);
         }
     }
 
@@ -173,7 +183,14 @@ final class EngineLife implements AutoCloseable {
                 new CollectingLog(),
                 disk,
                 new StorageParts(
-                        shape.journal(), shape.files(), lane -> sync, runner(), logs, new Random(~seed), () -> {}),
+                        shape.journal(),
+                        shape.files(),
+                        shape.compressesSegments(),
+                        lane -> sync,
+                        runner(),
+                        logs,
+                        new Random(~seed),
+                        () -> {}),
                 () -> null);
         this.ofControl = publishers.get(shape.lanes());
         listenTo("_R.>");

@@ -90,6 +90,12 @@ final class EngineSimulation {
         run();
     }
 
+    /** A third of the streams ask for compression. */
+    EngineSimulation compressingSegments() {
+        shape = shape.compressingSegments();
+        return this;
+    }
+
     /** The lives before {@code firstEncrypted} have no key. */
     void runEncryptedFrom(int firstEncrypted) throws IOException {
         for (int life = 0; life < LIVES; life++) {

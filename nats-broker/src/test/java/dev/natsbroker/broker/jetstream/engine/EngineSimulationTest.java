@@ -27,6 +27,16 @@ class EngineSimulationTest {
         new EngineSimulation(seed).runEncryptedFrom(2);
     }
 
+    @Sweep(value = 20, varied = 4)
+    void shouldKeepItInCompressedSegments(long seed) throws Exception {
+        new EngineSimulation(seed).compressingSegments().run();
+    }
+
+    @Sweep(6)
+    void shouldKeepItInCompressedSegmentsThatBecomeEncrypted(long seed) throws Exception {
+        new EngineSimulation(seed).compressingSegments().runEncryptedFrom(2);
+    }
+
     /** The log's port is enough: nothing of the engine needs the local journal. */
     @Sweep(20)
     void shouldAnswerTheSameOnLogsInMemory(long seed) throws Exception {

@@ -35,6 +35,13 @@ class ClusterSimulationTest {
                         !server.disk.files(path -> path.endsWith("store.keys")).isEmpty());
     }
 
+    @Sweep(10)
+    void shouldKeepItWhenSomeServersCompressSegments(long seed) {
+        ClusterSimulation simulation = new ClusterSimulation(seed);
+        simulation.world.compressing.addAll(List.of("S1", "S2", "S4"));
+        run(simulation, seed);
+    }
+
     private static void run(ClusterSimulation simulation, long seed) {
         try {
             simulation.run();

@@ -80,8 +80,9 @@ final class Ledger {
 
     /** The duplicate window is longer than any clock is wrong. */
     String config(int replicas) {
-        return "{'name':'%s','num_replicas':%d,'allow_direct':true,'duplicate_window':%d,%s}"
-                .formatted(kind, replicas, Duration.ofDays(10).toNanos(), kind.settings);
+        String compression = world.compressing.isEmpty() ? "" : "'compression':'s2',";
+        return "{'name':'%s','num_replicas':%d,'allow_direct':true,'duplicate_window':%d,%s%s}"
+                .formatted(kind, replicas, Duration.ofDays(10).toNanos(), compression, kind.settings);
     }
 
     void create(int replicas) {

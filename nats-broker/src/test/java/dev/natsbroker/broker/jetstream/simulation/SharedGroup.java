@@ -47,11 +47,12 @@ final class SharedGroup {
     String create(String stream) {
         client.insist(
                 "STREAM.CREATE." + stream,
-                "{'name':'%s','num_replicas':%d,'allow_atomic':true,'allow_direct':true,'duplicate_window':%d}"
+                "{'name':'%s','num_replicas':%d,'allow_atomic':true,'allow_direct':true,'duplicate_window':%d%s}"
                         .formatted(
                                 stream,
                                 world.servers.size(),
-                                Duration.ofDays(10).toNanos()),
+                                Duration.ofDays(10).toNanos(),
+                                world.compressing.isEmpty() ? "" : ",'compression':'s2'"),
                 any -> true);
         return groupOf(stream);
     }

@@ -358,6 +358,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         return new StorageParts(
                 JOURNAL.withBlobs(world.blobs),
                 smallFiles,
+                world.compressing.contains(name),
                 lane -> sync,
                 background,
                 UnaryOperator.identity(),

@@ -55,6 +55,9 @@ final class World implements ClusterClock {
     /** These servers have a key from their next start on. */
     final Set<String> encrypting = new TreeSet<>();
 
+    /** These servers compress the sealed segments of compressed streams from their next start on. */
+    final Set<String> compressing = new TreeSet<>();
+
     final List<String> story = new ArrayList<>();
     final List<String> faults = new ArrayList<>();
 

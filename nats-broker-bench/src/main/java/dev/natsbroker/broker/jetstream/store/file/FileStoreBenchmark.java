@@ -78,7 +78,12 @@ public class FileStoreBenchmark {
         message.payload(payload, 0, payload.length);
         directory = Files.createTempDirectory("file-store-benchmark");
         FileStoreContext context = new FileStoreContext(
-                Disk.system(), log, Runnable::run, FileStoreOptions.DEFAULT, new IndexMemory(DiskIndexOptions.DEFAULT));
+                Disk.system(),
+                log,
+                Runnable::run,
+                FileStoreOptions.DEFAULT,
+                new IndexMemory(DiskIndexOptions.DEFAULT),
+                null);
         open = FileStreamStore.create(context, directory.resolve("s"), 1, "S", new byte[0]);
         last = 0;
         append();

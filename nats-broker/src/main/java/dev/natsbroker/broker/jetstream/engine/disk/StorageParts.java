@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
  *
  * @param journal the sizes of the journals; the options of JetStream say when they are synced
  * @param files the sizes of the streams' files
+ * @param compressesSegments whether streams with compression compress their sealed segments, instead of each payload
  * @param sync runs the fsync calls of the lane with a number
  * @param background reads, creates and deletes files
  * @param logs may replace the journals by other logs
@@ -28,6 +29,7 @@ import java.util.random.RandomGenerator;
 public record StorageParts(
         JournalOptions journal,
         FileStoreOptions files,
+        boolean compressesSegments,
         IntFunction<SyncExecutor> sync,
         Executor background,
         UnaryOperator<LogSource> logs,
@@ -39,7 +41,7 @@ public record StorageParts(
     private static final int IDLE_SECONDS = 10;
 
     /** The usual sizes, with threads of their own. */
-    public static StorageParts standard() {
+    public static StorageParts standard(boolean compressesSegments) {
         ThreadPoolExecutor background = new ThreadPoolExecutor(
                 FILE_THREADS, FILE_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
                     Thread thread = new Thread(task, "nats-js-files");
@@ -51,6 +53,7 @@ public record StorageParts(
         return new StorageParts(
                 JournalOptions.DEFAULTS,
                 FileStoreOptions.DEFAULT,
+                compressesSegments,
                 sync::ofLane,
                 background,
                 UnaryOperator.identity(),

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,7 @@ public final class FileStreamStore implements StreamStore {
     private final StreamReplay replay;
     private final StoreAsset asset;
     private final IdleShrinking shrinking;
+    private final boolean mayCompressPayloads;
     private boolean used;
 
     /** Shows that a follower is busy, whose messages come by replay. */
@@ -89,7 +91,15 @@ public final class FileStreamStore implements StreamStore {
                 new DiskIndexes(shared.disk(), shared.memory(), shared.background(), () -> large.complete(null));
         context = StoreContext.of(shared.disk(), shared.log(), shared.background(), files, description.get());
         StoredProducers producers = new StoredProducers(context, this::lastSequence);
-        messages = FileMessages.of(context, shared.options(), indexes, producers.table(), journalIsWhole);
+        Predicate<byte[]> compresses = shared.compressesSegments();
+        mayCompressPayloads = compresses == null;
+        messages = FileMessages.of(
+                context,
+                shared.options(),
+                indexes,
+                producers.table(),
+                journalIsWhole,
+                () -> compresses != null && compresses.test(description.get().meta()));
         metadata = new FileMetadata(
                 description,
                 new Consumers(context, states),
@@ -466,9 +476,9 @@ public final class FileStreamStore implements StreamStore {
         large.thenRun(action);
     }
 
-    /** Whether new payloads are compressed; stored ones stay as they are. */
+    /** Whether new payloads are compressed; stored ones stay as they are. No effect if {@link FileStoreContext#compressesSegments} is set. */
     public void compress(boolean enabled) {
-        messages.compression().enabled(enabled);
+        messages.compression().enabled(enabled && mayCompressPayloads);
     }
 
     /** Flushes and releases memory if the store was not used since the last call. To be called every few seconds. */

@@ -26,7 +26,11 @@ record SegmentLinks(Disk disk, StreamFiles from, StreamFiles to) {
         Path file = from.segment(segment.first(), segment.generation());
         Path newFile = to.segment(segment.first(), segment.generation());
         if (!segment.indexed() || !link(file, newFile, segment.length())) {
-            copy(file, newFile, segment.length());
+            if (segment.compressed()) {
+                copyCompressed(file, newFile);
+            } else {
+                copy(file, newFile, segment.length());
+            }
         }
         Path index = from.index(segment.first(), segment.generation());
         Path newIndex = to.index(segment.first(), segment.generation());
@@ -59,6 +63,13 @@ record SegmentLinks(Disk disk, StreamFiles from, StreamFiles to) {
         Path newFile = to.messages().resolve(Objects.requireNonNull(file.getFileName()));
         if (disk.exists(file) && !disk.link(file, newFile) && !disk.exists(newFile)) {
             throw new IOException("Cannot link " + file + " as " + newFile);
+        }
+    }
+
+    private void copyCompressed(Path file, Path newFile) throws IOException {
+        try (DiskFile target = disk.open(newFile)) {
+            target.write(ByteBuffer.wrap(disk.read(file)), 0);
+            target.force();
         }
     }
 

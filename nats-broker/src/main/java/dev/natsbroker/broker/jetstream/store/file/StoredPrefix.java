@@ -100,7 +100,8 @@ public final class StoredPrefix {
                 newest.generation(),
                 newest.length(),
                 newest.sealed(),
-                false));
+                false,
+                newest.compressed()));
         return segments;
     }
 }

@@ -31,7 +31,7 @@
  *   <li>Write {@code checkpoint} and sync the directory. This commits the new state.
  *   <li>Write the {@code .state} files and sync their directory. The earlier journal entries are now redundant.
  *   <li>Unlink empty segments, overwrite erased messages and remove their subjects from the {@code .idx}, and compact segments that are less than
- *       half live into their next generation. The next checkpoint names the new file, after which the old one is unlinked.
+ *       half live, or are to be compressed, into their next generation. The next checkpoint names the new file, after which the old one is unlinked.
  * </ol>
  *
  * <p>Compaction keeps a list of deletions until every segment that it refers to is deleted or was compacted later. The journal is released only after

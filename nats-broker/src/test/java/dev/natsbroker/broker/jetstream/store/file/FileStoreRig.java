@@ -26,6 +26,9 @@ final class FileStoreRig {
     FileStoreOptions options = SMALL;
     Executor background = Runnable::run;
 
+    /** For the stores that are opened from now on. */
+    boolean compressesSegments;
+
     /** The budget of the store that was opened last. */
     IndexMemory memory = new IndexMemory(options.diskIndexes());
 
@@ -44,7 +47,8 @@ final class FileStoreRig {
 
     FileStoreContext context() {
         memory = new IndexMemory(options.diskIndexes());
-        return new FileStoreContext((Disk) disk, log, background, options, memory);
+        return new FileStoreContext(
+                (Disk) disk, log, background, options, memory, compressesSegments ? _ -> true : null);
     }
 
     FileStoreRig with(DiskIndexOptions indexes) {
@@ -54,6 +58,11 @@ final class FileStoreRig {
                 options.indexBytesMax(),
                 options.compactionsMax(),
                 indexes);
+        return this;
+    }
+
+    FileStoreRig compressing() {
+        compressesSegments = true;
         return this;
     }
 

@@ -24,8 +24,15 @@ class ShrinkingCrashTest {
 
     @Sweep(20)
     void shouldKeepExactlyTheLiveMessages(long seed) throws IOException {
-        Random random = new Random(seed);
-        FileStoreRig rig = new FileStoreRig(seed);
+        run(new FileStoreRig(seed), new Random(seed));
+    }
+
+    @Sweep(10)
+    void shouldKeepThemInCompressedSegments(long seed) throws IOException {
+        run(new FileStoreRig(seed).compressing(), new Random(seed));
+    }
+
+    private void run(FileStoreRig rig, Random random) throws IOException {
         FileStreamStore store = (random.nextBoolean() ? rig : rig.with(IndexSizes.TINY)).create();
         for (int round = 0; round < 30; round++) {
             change(store, random);

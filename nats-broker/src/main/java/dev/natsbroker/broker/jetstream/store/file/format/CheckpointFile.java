@@ -14,7 +14,7 @@ import java.util.List;
  * <pre>
  *   body of a {@link FileFrame}:
  *   number u64 | journal position u64 | last sequence u64 | last time i64 | next consumer id u32 | segments n u32
- *   | n × (first u64 | last u64 | last time i64 | generation u32 | length u32 | flags u8: 1 sealed, 2 has an index file)
+ *   | n × (first u64 | last u64 | last time i64 | generation u32 | length u32 | flags u8: 1 sealed, 2 has an index file, 4 compressed)
  *   | {@link MissingData}
  * </pre>
  *
@@ -39,7 +39,14 @@ public record CheckpointFile(
 
     /** A segment at the checkpoint: its valid length and its generation. */
     public record SegmentEntry(
-            long first, long last, long lastTime, int generation, int length, boolean sealed, boolean indexed) {}
+            long first,
+            long last,
+            long lastTime,
+            int generation,
+            int length,
+            boolean sealed,
+            boolean indexed,
+            boolean compressed) {}
 
     public byte[] encode(long asset) {
         return encode(asset, false, false);
@@ -50,8 +57,7 @@ public record CheckpointFile(
      * @param hasBlobs whether it has a blob file
      */
     public byte[] encode(long asset, boolean hasPacks, boolean hasBlobs) {
-        int withoutBlobs = hasPacks ? FileFrame.VERSION_WITH_PACKS : FileFrame.VERSION;
-        int version = hasBlobs ? FileFrame.VERSION_WITH_BLOBS : withoutBlobs;
+        int version = version(hasPacks, hasBlobs);
         byte[] bytes = FileFrame.allocate(
                 FileFrame.CHECKPOINT, version, asset, FIXED + SEGMENT * segments.size() + missing.length);
         ByteBuffer body = new FileFrame(FileFrame.CHECKPOINT, asset, bytes).body();
@@ -60,10 +66,20 @@ public record CheckpointFile(
         for (SegmentEntry segment : segments) {
             body.putLong(segment.first()).putLong(segment.last()).putLong(segment.lastTime());
             body.putInt(segment.generation()).putInt(segment.length());
-            body.put((byte) ((segment.sealed() ? 1 : 0) | (segment.indexed() ? 2 : 0)));
+            body.put(
+                    (byte) ((segment.sealed() ? 1 : 0) | (segment.indexed() ? 2 : 0) | (segment.compressed() ? 4 : 0)));
         }
         body.put(missing);
         return FileFrame.seal(bytes);
+    }
+
+    /** The lowest version that is possible, so that a release refuses only the streams that it cannot read. */
+    private int version(boolean hasPacks, boolean hasBlobs) {
+        if (segments.stream().anyMatch(SegmentEntry::compressed)) {
+            return FileFrame.VERSION_WITH_COMPRESSION;
+        }
+        int withoutBlobs = hasPacks ? FileFrame.VERSION_WITH_PACKS : FileFrame.VERSION;
+        return hasBlobs ? FileFrame.VERSION_WITH_BLOBS : withoutBlobs;
     }
 
     public static CheckpointFile read(Disk disk, Path path, long asset) throws IOException {
@@ -100,6 +116,7 @@ public record CheckpointFile(
         int generation = body.getInt();
         int length = body.getInt();
         int flags = body.get();
-        return new SegmentEntry(first, last, lastTime, generation, length, (flags & 1) != 0, (flags & 2) != 0);
+        return new SegmentEntry(
+                first, last, lastTime, generation, length, (flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0);
     }
 }

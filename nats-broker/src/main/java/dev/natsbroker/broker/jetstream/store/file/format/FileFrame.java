@@ -48,6 +48,9 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
     /** The same for a checkpoint whose segments refer to blob files: those releases would take the segments for truncated. */
     static final int VERSION_WITH_BLOBS = 3;
 
+    /** The same for a checkpoint that names a {@link CompressedSegment}: those releases would change files before they come to its header. */
+    static final int VERSION_WITH_COMPRESSION = 4;
+
     private static final int MAGIC = 0x5453424E; // "NBST"
     private static final int VERSION_AT = 4;
     private static final int KIND_AT = 6;
@@ -107,7 +110,7 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
             throw new DamagedFileException(path + " is damaged: its checksum does not match");
         }
         int version = Bytes.getShort(bytes, VERSION_AT);
-        int newest = kind == CHECKPOINT ? VERSION_WITH_BLOBS : VERSION;
+        int newest = kind == CHECKPOINT ? VERSION_WITH_COMPRESSION : VERSION;
         if (version < VERSION || version > newest) {
             throw UnreadableStoreException.version(path, "file", version, newest);
         }

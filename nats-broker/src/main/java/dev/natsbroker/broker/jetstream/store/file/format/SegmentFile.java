@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The content of a segment. It is in the segment's own file up to the first record that a blob file holds. From there on it consists of
  * {@linkplain Extent extents}: of blob files, and of the segment's <em>inline file</em> for the bytes between those. What a missing or short file
  * lacks reads as zeros, so that the checksums confine the loss to those records. Used by one thread, except for the work of {@link #sync}.
+ *
+ * <p>The own file may instead be a {@link CompressedSegment}, which has no extents and is only read. All offsets are those of the content.
  */
 public final class SegmentFile implements DiskFile {
     private static final int SECTOR_BYTES = 512;
@@ -34,21 +36,38 @@ public final class SegmentFile implements DiskFile {
 
     private @Nullable DiskFile blob;
 
-    private SegmentFile(Disk disk, Path path, ExtentList extents, DiskFile own) {
+    /** Whether the own file has yet to be asked if it is compressed. */
+    private boolean mayBeCompressed;
+
+    private @Nullable CompressedSegment compressed;
+
+    private SegmentFile(Disk disk, Path path, ExtentList extents, DiskFile own, boolean mayBeCompressed) {
+        this.mayBeCompressed = mayBeCompressed;
         this.disk = disk;
         this.path = path;
         this.extents = extents;
         this.own = own;
     }
 
-    /** Opens a segment, which is created if it does not exist. */
+    /** Opens an uncompressed segment, which is created if it does not exist. */
     public static SegmentFile open(Disk disk, Path path) throws IOException {
-        return new SegmentFile(disk, path, new ExtentList(disk, path), disk.open(path));
+        return new SegmentFile(disk, path, new ExtentList(disk, path), disk.open(path), false);
     }
 
     /** Opens a segment; fails if its own file does not exist. */
     public static SegmentFile openExisting(Disk disk, Path path) throws IOException {
-        return new SegmentFile(disk, path, new ExtentList(disk, path), disk.openExisting(path));
+        StreamFiles.SegmentName name = StreamFiles.segmentName(path);
+        boolean isRewritten = name != null && name.generation() > 0;
+        return new SegmentFile(disk, path, new ExtentList(disk, path), disk.openExisting(path), isRewritten);
+    }
+
+    /** Null if the own file is not compressed. */
+    public @Nullable CompressedSegment compressed() throws IOException {
+        if (mayBeCompressed) {
+            compressed = CompressedSegment.in(own);
+            mayBeCompressed = false;
+        }
+        return compressed;
     }
 
     /** Writes the list of extents and its copy again if one of them is damaged, before the other one is too. */
@@ -91,6 +110,10 @@ public final class SegmentFile implements DiskFile {
 
     /** For the operator: the files of a damaged range, each with an offset. If some are missing or too short, the others are not blamed. */
     public String placeOf(int offset, int length) throws IOException {
+        CompressedSegment blocks = compressed();
+        if (blocks != null) {
+            return blocks.fileOffsetOf(offset) + " of " + path;
+        }
         Map<Path, String> present = new LinkedHashMap<>();
         Map<Path, String> lacking = new LinkedHashMap<>();
         int at = offset;
@@ -125,6 +148,10 @@ public final class SegmentFile implements DiskFile {
 
     /** Whether its files are long enough for its first {@code length} bytes. */
     public boolean holds(int length) throws IOException {
+        CompressedSegment blocks = compressed();
+        if (blocks != null) {
+            return blocks.size() >= length;
+        }
         int at = 0;
         for (Extent extent : extents.all()) {
             if (extent.offset() < length) {
@@ -143,11 +170,19 @@ public final class SegmentFile implements DiskFile {
 
     @Override
     public long size() throws IOException {
+        CompressedSegment blocks = compressed();
+        if (blocks != null) {
+            return blocks.size();
+        }
         return extents.isEmpty() ? own.size() : extents.end();
     }
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
+        CompressedSegment blocks = compressed();
+        if (blocks != null) {
+            return blocks.read(target, position);
+        }
         if (extents.isEmpty()) {
             return own.read(target, position);
         }
@@ -167,6 +202,7 @@ public final class SegmentFile implements DiskFile {
     /** Appends, or overwrites. The ranges that are in blob files stay as they are: an erasure has to replace those files first. */
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
+        requireUncompressed();
         if (extents.isEmpty()) {
             own.write(source, position);
         } else if (position < extents.end()) {
@@ -177,6 +213,12 @@ public final class SegmentFile implements DiskFile {
             });
         } else {
             appendInline(source, (int) position);
+        }
+    }
+
+    private void requireUncompressed() throws IOException {
+        if (compressed != null) {
+            throw new IOException(path + " is compressed, and cannot be changed in place");
         }
     }
 
@@ -242,6 +284,7 @@ public final class SegmentFile implements DiskFile {
 
     @Override
     public void truncate(long size) throws IOException {
+        requireUncompressed();
         if (!extents.isEmpty()) {
             extents.truncate((int) Math.min(size, extents.end()));
             if (extents.inlineEnd() > 0) {

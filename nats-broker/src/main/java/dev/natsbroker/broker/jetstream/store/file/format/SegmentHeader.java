@@ -25,6 +25,11 @@ public record SegmentHeader(long asset, long first, int generation, long compact
     public static final int SIZE = 44;
     static final int VERSION = 1;
 
+    /** The version of a {@link CompressedSegment}. */
+    static final int VERSION_COMPRESSED = 2;
+
+    static final int NO_VERSION = -1;
+
     /** The maximum number of sequences that a segment covers: its index has an entry for each. */
     public static final int SPAN_MAX = 1 << 20;
 
@@ -32,9 +37,13 @@ public record SegmentHeader(long asset, long first, int generation, long compact
     private static final int CRC_AT = 40;
 
     public void put(byte[] target, int at) {
+        put(target, at, VERSION);
+    }
+
+    void put(byte[] target, int at, int version) {
         Arrays.fill(target, at, at + SIZE, (byte) 0);
         Bytes.putInt(target, at, MAGIC);
-        Bytes.putShort(target, at + 4, VERSION);
+        Bytes.putShort(target, at + 4, version);
         Bytes.putLong(target, at + 8, asset);
         Bytes.putLong(target, at + 16, first);
         Bytes.putInt(target, at + 24, generation);
@@ -53,8 +62,8 @@ public record SegmentHeader(long asset, long first, int generation, long compact
         if (!isHeader(bytes, read)) {
             return null;
         }
-        if (version(bytes) != VERSION) {
-            throw UnreadableStoreException.version(path, "segment", version(bytes), VERSION);
+        if (version(bytes) != VERSION && version(bytes) != VERSION_COMPRESSED) {
+            throw UnreadableStoreException.version(path, "segment", version(bytes), VERSION_COMPRESSED);
         }
         return get(bytes);
     }
@@ -71,11 +80,16 @@ public record SegmentHeader(long asset, long first, int generation, long compact
         return length >= SIZE && Bytes.getInt(bytes, 0) == MAGIC && Bytes.getInt(bytes, CRC_AT) == checksum(bytes, 0);
     }
 
+    /** The version of the header with which the bytes begin; {@link #NO_VERSION} if it is damaged. */
+    static int versionOf(byte[] bytes) {
+        return isHeader(bytes, bytes.length) ? version(bytes) : NO_VERSION;
+    }
+
     private static int version(byte[] bytes) {
         return Bytes.getShort(bytes, 4);
     }
 
-    private static SegmentHeader get(byte[] bytes) {
+    static SegmentHeader get(byte[] bytes) {
         return new SegmentHeader(
                 Bytes.getLong(bytes, 8), Bytes.getLong(bytes, 16), Bytes.getInt(bytes, 24), Bytes.getLong(bytes, 32));
     }

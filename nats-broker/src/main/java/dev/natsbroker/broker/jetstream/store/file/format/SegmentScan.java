@@ -110,8 +110,9 @@ public final class SegmentScan {
         int end = at;
         while (at < length) {
             if (codec.isIntact(bytes, at, length)) {
+                int recordEnd = at + RecordCodec.length(bytes, at); // first: the visitor may move the record
                 show(visitor, at);
-                at += RecordCodec.length(bytes, at);
+                at = recordEnd;
                 end = at;
                 continue;
             }

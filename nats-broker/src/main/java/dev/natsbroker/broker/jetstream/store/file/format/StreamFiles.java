@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   streams/NAME/stream.meta                     the stream's description; exists as long as the stream does
  *                checkpoint                      which of the other files are valid, and how far
  *                msgs/FIRST.seg                  records from sequence FIRST (20 digits) on
- *                msgs/FIRST.GENERATION.seg       the same after a compaction
+ *                msgs/FIRST.GENERATION.seg       the same after a compaction; may be a {@link CompressedSegment}
  *                msgs/FIRST.extents              where a segment continues, once it refers to blob files; see {@link SegmentFile}
  *                msgs/FIRST.extentscopy          its backup
  *                msgs/FIRST.inline               the records of such a segment that are in no blob file

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
+import dev.natsbroker.broker.jetstream.store.file.format.BlockEncoder;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Rewrites a segment without its deleted messages, as its next generation. The old file stays until a checkpoint references the new one.
  * Captured on the stream's lane, and run on the sync thread once the deletions are durable.
  *
- * <p>Several adjacent segments become the next generation of the first.
+ * <p>Several adjacent segments become the next generation of the first. The new file is compressed if the stream asks for that, which may be the
+ * only reason for the compaction.
  *
  * <p>A list of deletions is retained as long as a segment that it refers to may still hold the messages: until that segment is removed, or is
  * compacted after the list was written.
@@ -37,6 +39,8 @@ final class Compaction {
     /** The memory for each sequence while the new index grows. */
     private static final int ENTRY_BYTES = 48;
 
+    static final int UNCOMPRESSED = 0;
+
     final List<Segment> segments;
 
     private final StoreContext context;
@@ -48,6 +52,7 @@ final class Compaction {
     private final int generation;
     private final int outputBytes;
     private final long number;
+    private final int blockBytes;
 
     /** By their first sequences. */
     private final NavigableMap<Long, Older> older;
@@ -75,12 +80,14 @@ final class Compaction {
     /** Whether any damage was found. The segment is then not rewritten, so that no unread data is discarded. */
     boolean isDamaged;
 
+    /** @param blockBytes the size of the new file's blocks, or {@link #UNCOMPRESSED} */
     Compaction(
             StoreContext context,
             IndexMemory memory,
             List<Segment> segments,
             long number,
-            NavigableMap<Long, Older> older) {
+            NavigableMap<Long, Older> older,
+            int blockBytes) {
         this.context = context;
         this.memory = memory;
         this.segments = segments;
@@ -99,11 +106,16 @@ final class Compaction {
                 Math.toIntExact(segments.stream().mapToLong(Segment::liveLength).sum());
         this.number = number;
         this.older = older;
+        this.blockBytes = blockBytes;
     }
 
     /** The checkpoint whose deleted messages the new generation omits. */
     long number() {
         return number;
+    }
+
+    boolean compresses() {
+        return blockBytes != UNCOMPRESSED;
     }
 
     boolean hasSucceeded() {
@@ -152,7 +164,9 @@ final class Compaction {
         nothingLeft = writer.length == SegmentHeader.SIZE;
         if (!nothingLeft) {
             SegmentContents contents = writer.contents();
-            byte[] file = Arrays.copyOf(writer.output, writer.length);
+            byte[] file = compresses()
+                    ? new BlockEncoder().fileOf(writer.output, writer.length, blockBytes)
+                    : Arrays.copyOf(writer.output, writer.length);
             byte[] index = IndexFile.encode(context.asset(), contents);
             writeFiles(disk, file, index);
             layout = IndexLayout.of(index);
@@ -190,7 +204,7 @@ final class Compaction {
     }
 
     private final class Writer implements SegmentScan.Visitor {
-        byte[] output = new byte[outputBytes];
+        byte[] output = {};
         int length = SegmentHeader.SIZE;
         boolean sawDamage;
         private long lastIntact;
@@ -201,22 +215,30 @@ final class Compaction {
         /** The deletions that are still needed, by the numbers of their lists. */
         private final Map<Long, SequenceRanges> lists = new TreeMap<>();
 
-        Writer() {
-            new SegmentHeader(context.asset(), first, generation, number).put(output, 0);
-        }
-
         /** Returns whether the segment was intact. */
         boolean copy(Input input, SegmentScan scan) {
+            if (output.length == 0) {
+                begin(scan);
+            }
             deleted = input.deleted;
             scan.forEach(this, true);
             return !sawDamage && scan.length() >= input.written;
+        }
+
+        /** A single segment that is compressed needs no second buffer: each record stays, or moves to where the scan has been. */
+        private void begin(SegmentScan scan) {
+            boolean isInPlace = compresses() && inputs.size() == 1 && scan.length() >= SegmentHeader.SIZE;
+            output = isInPlace ? scan.bytes() : new byte[outputBytes];
+            new SegmentHeader(context.asset(), first, generation, number).put(output, 0);
         }
 
         private void add(byte[] bytes, int at, int size) {
             if (length + size > output.length) {
                 output = Arrays.copyOf(output, length + size + length / 8);
             }
-            System.arraycopy(bytes, at, output, length, size);
+            if (bytes != output || at != length) {
+                System.arraycopy(bytes, at, output, length, size);
+            }
             length += size;
         }
 

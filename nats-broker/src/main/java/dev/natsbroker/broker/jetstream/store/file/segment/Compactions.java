@@ -4,13 +4,20 @@ import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Chooses the compactions of a checkpoint. Used on the stream's lane. */
-record Compactions(StoreContext context, FileStoreOptions options, IndexMemory memory, Segments segments) {
+record Compactions(
+        StoreContext context,
+        FileStoreOptions options,
+        IndexMemory memory,
+        Segments segments,
+        SegmentCompression compression) {
 
     /** Limits the files of one checkpoint: a compaction counts as at least one nth of a segment. */
     private static final int LEAST_PART = 8;
@@ -18,7 +25,11 @@ record Compactions(StoreContext context, FileStoreOptions options, IndexMemory m
     /** @param planned those of a {@link ShrinkPlan} */
     void capture(SegmentCheckpoint work, List<List<Segment>> planned) {
         long bytesLeft = (long) options.compactionsMax() * options.segmentBytes();
-        for (List<Segment> group : wanted(planned)) {
+        List<List<Segment>> wanted = wanted(planned);
+        List<Segment> uncompressed = compression.due();
+        addCompressions(wanted, uncompressed);
+        int blockBytes = !wanted.isEmpty() && compression.isOn() ? options.blockBytes() : Compaction.UNCOMPRESSED;
+        for (List<Segment> group : wanted) {
             if (group.stream().anyMatch(each -> each.backoffTicks > 0 || work.erasures.containsKey(each))) {
                 continue;
             }
@@ -28,13 +39,29 @@ record Compactions(StoreContext context, FileStoreOptions options, IndexMemory m
                         group.stream().mapToLong(each -> each.length).sum());
                 group.forEach(each -> each.pinned = true);
                 work.compactions.add(new Compaction(
-                        context, memory, group, context.progress().checkpointNumber(), before(group.get(0))));
+                        context,
+                        memory,
+                        group,
+                        context.progress().checkpointNumber(),
+                        before(group.get(0)),
+                        blockBytes));
             } else {
                 work.leftBytes += group.stream()
                         .mapToLong(each -> each.length - each.liveLength())
                         .sum();
             }
         }
+        work.leftBytes += uncompressed.stream()
+                .filter(each -> !each.pinned)
+                .mapToLong(Segment::liveLength)
+                .sum();
+    }
+
+    /** They come last, because only the other compactions keep the stream within its limit of space. */
+    private static void addCompressions(List<List<Segment>> wanted, List<Segment> uncompressed) {
+        Set<Segment> compacted = new HashSet<>();
+        wanted.forEach(compacted::addAll);
+        uncompressed.stream().filter(each -> !compacted.contains(each)).forEach(each -> wanted.add(List.of(each)));
     }
 
     private List<List<Segment>> wanted(List<List<Segment>> planned) {

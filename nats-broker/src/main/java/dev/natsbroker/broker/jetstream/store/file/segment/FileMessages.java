@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexes;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
+import java.util.function.BooleanSupplier;
 
 /** The parts of a file store that hold, read and change its messages. Owned by the stream's lane. */
 public record FileMessages(
@@ -30,13 +31,15 @@ public record FileMessages(
      * Wires the parts of a store without messages.
      *
      * @param journalIsWhole whether the journal has every entry since the last checkpoint
+     * @param compressesSegments whether sealed segments are to be compressed now
      */
     public static FileMessages of(
             StoreContext context,
             FileStoreOptions options,
             DiskIndexes indexes,
             ProducerTable producers,
-            boolean journalIsWhole) {
+            boolean journalIsWhole,
+            BooleanSupplier compressesSegments) {
         Segments segments = new Segments(context, options.indexBytesMax(), indexes.memory());
         MessageTotals totals = new MessageTotals(segments);
         ChainSearch chains = new ChainSearch(segments);
@@ -70,7 +73,16 @@ public record FileMessages(
                 new LoggedChanges(context, segments, writer, compression, totals, changes, removal, producers),
                 new LoggedPurges(context, subjects, segments, writer, totals, search, changes, producers),
                 new SegmentCapture(
-                        context, options, indexes.memory(), segments, links, reader, writer, totals, removal));
+                        context,
+                        options,
+                        indexes.memory(),
+                        segments,
+                        links,
+                        reader,
+                        writer,
+                        totals,
+                        removal,
+                        compressesSegments));
     }
 
     /** Writes what is buffered, and releases memory. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jetstream.store.file.format.BlockEncoder;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 
 /**
@@ -51,6 +52,16 @@ public record FileStoreOptions(
     /** Segments are merged while their messages take no more than this together: usually 128 KiB. */
     int mergedBytesMax() {
         return Math.min(32 * PAGE_BYTES, segmentBytes / 2);
+    }
+
+    /** How much of a segment is compressed as one block: usually 64 KiB. */
+    int blockBytes() {
+        return Math.min(BlockEncoder.BLOCK_BYTES_MAX, segmentBytes / 4);
+    }
+
+    /** The newest segment of an idle stream is sealed and compressed if it stores this much: usually 1 MiB. */
+    int compressedBytesMin() {
+        return segmentBytes / 16;
     }
 
     /** Adapts a tail of whole pages to what as many pages of {@code disk} hold. */

@@ -37,6 +37,8 @@ final class Segment {
     long lastTime;
 
     boolean sealed;
+    /** Whether its file is compressed, so that it cannot be changed in place. Its lengths and offsets are those of the content. */
+    boolean compressed;
     /** The deletions that it lists, kept until its index file is written. */
     @Nullable
     SequenceRanges listed;
@@ -154,7 +156,7 @@ final class Segment {
 
     /** Its entry in a checkpoint file. */
     SegmentEntry entry(boolean hasIndexFile) {
-        return new SegmentEntry(first, last, lastTime, generation, written, sealed, hasIndexFile);
+        return new SegmentEntry(first, last, lastTime, generation, written, sealed, hasIndexFile, compressed);
     }
 
     boolean isLive(long sequence) {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
 /**
  * The segments' part of a checkpoint: which files to sync, index, erase, compact and delete, and what changes when that is done. Owned by the
@@ -27,6 +28,8 @@ public final class SegmentCapture {
 
     private final StoreContext context;
     private final FileStoreOptions options;
+    private final IndexMemory memory;
+    private final SegmentCompression compression;
     private final Compactions compactions;
     private final Segments segments;
     private final BlobLinks links;
@@ -63,10 +66,13 @@ public final class SegmentCapture {
             SegmentReader reader,
             SegmentWriter writer,
             MessageTotals totals,
-            MessageRemoval removal) {
+            MessageRemoval removal,
+            BooleanSupplier compresses) {
         this.context = context;
         this.options = options;
-        this.compactions = new Compactions(context, options, memory, segments);
+        this.memory = memory;
+        this.compression = new SegmentCompression(context, options, segments, compresses);
+        this.compactions = new Compactions(context, options, memory, segments, compression);
         this.segments = segments;
         this.links = links;
         this.reader = reader;
@@ -78,10 +84,13 @@ public final class SegmentCapture {
     /** Flushes the tail, begins the checkpoint, and captures the files to sync. */
     public void begin(SegmentCheckpoint work, long position) throws IOException {
         work.shrinks = isShrinkRequested && plan().isDue();
+        boolean maySealEarly = isShrinkRequested;
         isShrinkRequested = false;
         startFreshIfMostlyDead();
         if (work.shrinks && plan().endsNewest()) {
             endNewest(work);
+        } else if (maySealEarly && compression.endsNewest()) {
+            startFresh();
         }
         writer.flush();
         if (work.shrinks && writer.listsOnly()) {
@@ -113,7 +122,9 @@ public final class SegmentCapture {
     public boolean canShrink() {
         return !obsolete.isEmpty()
                 || segments.all().stream().anyMatch(segment -> segment.needless && isEmpty(segment))
-                || plan().isDue();
+                || plan().isDue()
+                || compression.endsNewest()
+                || !compression.due().isEmpty();
     }
 
     /** Has the next checkpoint follow a {@link ShrinkPlan}, if that is due then. */
@@ -177,7 +188,8 @@ public final class SegmentCapture {
     /** Whether a checkpoint would delete files or start a compaction, or needs space for an erasure, after which the log deletes its files. */
     public boolean wouldFreeSpace() {
         return !obsolete.isEmpty()
-                || (links.hasAny() && removal.hasErasures())
+                || (removal.hasErasures()
+                        && (links.hasAny() || segments.all().stream().anyMatch(each -> each.compressed)))
                 || segments.all().stream().anyMatch(Segment::isMostlyDead);
     }
 
@@ -288,7 +300,8 @@ public final class SegmentCapture {
             if (next != 0 && next <= segment.last && (segment.stored > segment.messages || segment.damaged)) {
                 segment.pinned = true;
                 reader.forget(segment); // some systems cannot replace an index file that is open
-                work.erasures.put(segment, new SegmentErasure(context, segment, work.takenErasures));
+                segments.closeIfCompressed(segment);
+                work.erasures.put(segment, new SegmentErasure(context, memory, segment, work.takenErasures));
             }
         }
     }
@@ -357,6 +370,7 @@ public final class SegmentCapture {
         if (!work.blobRewrites.isEmpty()) {
             segments.closeBlobs();
         }
+        work.erasures.keySet().forEach(segments::closeIfCompressed);
     }
 
     private void install(Compaction compaction) {
@@ -415,6 +429,7 @@ public final class SegmentCapture {
             merged.forEach(first::absorb);
             segments.removeAll(merged);
             segments.replaceFile(first, contents, compaction.number());
+            first.compressed = compaction.compresses();
             first.indexed = true;
             first.listed = null;
             first.layout = compaction.layout;

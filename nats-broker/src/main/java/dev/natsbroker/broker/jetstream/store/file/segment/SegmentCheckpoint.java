@@ -39,7 +39,7 @@ public final class SegmentCheckpoint {
     /** Whether it follows a {@link ShrinkPlan}. */
     boolean shrinks;
 
-    /** What the compactions would free that are left to later checkpoints. */
+    /** What the compactions would free or compress that are left to later checkpoints. */
     long leftBytes;
 
     /** The files of a newest segment that it replaces. The next checkpoint deletes them, as after a compaction. */
@@ -68,10 +68,12 @@ public final class SegmentCheckpoint {
     /** Overwrites erased messages and compacts segments, once the checkpoint is durable. */
     public void rewrite(Disk disk, StreamFiles files) throws IOException {
         if (takenErasures.count() > 0) {
-            rewriteBlobs(disk, files);
+            replaceFiles(disk, files);
         }
         for (SegmentErasure erasure : erasures.values()) {
-            erasure.run();
+            if (!erasure.replacesFile()) {
+                erasure.run();
+            }
         }
         for (Compaction compaction : compactions) {
             compaction.run();
@@ -79,14 +81,19 @@ public final class SegmentCheckpoint {
     }
 
     /** A lack of space must not fail the checkpoint, which is what frees space. A marker has the next start take the erasure up again. */
-    private void rewriteBlobs(Disk disk, StreamFiles files) throws IOException {
+    private void replaceFiles(Disk disk, StreamFiles files) throws IOException {
+        List<SegmentErasure> replacing =
+                erasures.values().stream().filter(SegmentErasure::replacesFile).toList();
         for (BlobRewrite rewrite : blobRewrites) {
             isErasurePostponed |= !rewrite.run();
+        }
+        for (SegmentErasure erasure : replacing) {
+            isErasurePostponed |= !erasure.run();
         }
         if (isErasurePostponed) {
             disk.open(files.postponedErasure()).close();
         }
-        if (!blobRewrites.isEmpty()) {
+        if (!blobRewrites.isEmpty() || !replacing.isEmpty()) {
             disk.syncDirectory(files.messages());
         }
         if (!isErasurePostponed && disk.exists(files.postponedErasure())) {

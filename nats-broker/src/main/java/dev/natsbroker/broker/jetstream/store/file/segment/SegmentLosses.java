@@ -62,7 +62,8 @@ final class SegmentLosses {
         Path path = messages.segments().path(segment);
         List<Integer> torn = new ArrayList<>();
         for (ContentsCollector.Damage place : damages) {
-            if (place.torn() && place.isOneMessage() && isDeleted(segment, place.claimed())) {
+            // A compressed file is never overwritten in place, so its zeros are those of a damaged block.
+            if (!segment.compressed && place.torn() && place.isOneMessage() && isDeleted(segment, place.claimed())) {
                 torn.add(place.offset());
             } else {
                 segment.damaged = true;

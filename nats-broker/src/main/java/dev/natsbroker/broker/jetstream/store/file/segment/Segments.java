@@ -101,6 +101,7 @@ public final class Segments {
     void replaceFile(Segment segment, SegmentContents contents, long compactedAt) {
         release(segment);
         segment.blobs = Map.of();
+        segment.compressed = false;
         segment.layout = IndexLayout.UNKNOWN;
         segment.generation = contents.generation();
         segment.compactedAt = compactedAt;
@@ -186,7 +187,8 @@ public final class Segments {
     public @Nullable Path displacedFile() {
         for (Segment segment : list) {
             DiskFile file = segment.file;
-            if (file != null && !file.isAt(path(segment))) {
+            boolean mayBeReplaced = segment.compressed && segment.pinned; // by an erasure
+            if (file != null && !mayBeReplaced && !file.isAt(path(segment))) {
                 return path(segment);
             }
         }
@@ -372,6 +374,13 @@ public final class Segments {
         }
     }
 
+    /** Closes the file of a compressed segment, whose name an erasure gives to another file. */
+    void closeIfCompressed(Segment segment) {
+        if (segment.compressed) {
+            closeFile(segment);
+        }
+    }
+
     private void closeFile(Segment segment) {
         DiskFile file = segment.file;
         segment.file = null;
@@ -488,7 +497,7 @@ public final class Segments {
 
     /** The newest segment as far as it is written; all zeros if there is none. */
     public SegmentEntry newestEntry() {
-        return newest == null ? new SegmentEntry(0, 0, 0, 0, 0, false, false) : newest.entry(newest.indexed);
+        return newest == null ? new SegmentEntry(0, 0, 0, 0, 0, false, false, false) : newest.entry(newest.indexed);
     }
 
     /** The summaries of all segments; none if one is damaged, because its missing messages would look deleted. */

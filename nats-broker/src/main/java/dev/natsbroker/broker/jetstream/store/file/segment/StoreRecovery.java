@@ -4,6 +4,7 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
+import dev.natsbroker.broker.jetstream.store.file.format.CompressedSegment;
 import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
@@ -141,7 +142,7 @@ public final class StoreRecovery {
                 forget(segment);
             } else {
                 entries.add(new SegmentEntry(
-                        segment.first, segment.last, 0, segment.generation, Integer.MAX_VALUE, true, false));
+                        segment.first, segment.last, 0, segment.generation, Integer.MAX_VALUE, true, false, false));
                 covered = segment.generation == 0 ? 0 : lastMessageOf(segment);
             }
         }
@@ -185,6 +186,7 @@ public final class StoreRecovery {
             if (header == null || !context.owns(header.asset()) || !file.holds(segment.written)) {
                 return false;
             }
+            checkCompression(segment, file, entry);
             file.mendExtents();
             segment.compactedAt = header.compactedAt();
             messages.links().found(segment, file);
@@ -232,7 +234,7 @@ public final class StoreRecovery {
         messages.segments().addOldest(segment);
         if (newest && (!complete || !segment.sealed)) {
             // records after a damaged range go into a new file
-            segment.sealed = segment.damaged;
+            segment.sealed = segment.damaged || segment.compressed;
         }
         if (newest || !segment.indexed) {
             segment.listed = contents.deletes();
@@ -263,6 +265,7 @@ public final class StoreRecovery {
         if (header != null && !context.owns(header.asset())) {
             throw new DamagedFileException(path + " belongs to stream number " + header.asset());
         }
+        checkCompression(segment, file, entry);
         file.mendExtents();
         long size = file.size();
         boolean whole = header != null && (!complete || file.holds(segment.written));
@@ -288,6 +291,18 @@ public final class StoreRecovery {
             copyOfDeletions().forEach(found.deletes()::add);
         }
         return found;
+    }
+
+    private void checkCompression(Segment segment, SegmentFile file, SegmentEntry entry) throws IOException {
+        Path path = messages.segments().path(segment);
+        CompressedSegment blocks = file.compressed();
+        segment.compressed = blocks != null;
+        if (complete && segment.compressed != entry.compressed()) {
+            throw new DamagedFileException("The start and the end of " + path + " are damaged");
+        }
+        if (blocks != null && blocks.mendTable()) {
+            context.damage().mended("The table of blocks in " + path + " was damaged and is rewritten");
+        }
     }
 
     private @Nullable SegmentContents readableIndexOf(Segment segment) throws IOException {
@@ -399,7 +414,8 @@ public final class StoreRecovery {
         if (newest != null && newest.sealed && newest.first > messages.totals().last()) {
             messages.writer().replaceEmpty(newest);
             orphaned.forEach(messages.writer()::deleted);
-        } else if (!orphaned.isEmpty() && newest != null) {
+        } else if (newest != null && (!orphaned.isEmpty() || newest.compressed)) {
+            // A compressed one is the newest only if the later ones are lost, and cannot even take deletions.
             if (newest.sealed) {
                 messages.writer().roll(messages.totals().last() + 1);
                 messages.writer().noteLast();

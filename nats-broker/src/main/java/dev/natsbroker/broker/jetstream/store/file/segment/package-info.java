@@ -14,6 +14,8 @@
  * <p>A stream asks for such checkpoints when its messages have not changed for 15 s, also after a start ({@code IdleShrinking}). They also delete
  * expired {@code .ids} and replaced runs. Busy streams shrink when those of a log could free more than 32 MiB together, beginning with the one that
  * frees most.
+ *
+ * <p>A compaction also compresses a sealed segment, if the stream and the server ask for that ({@code SegmentCompression}).
  */
 @API(status = API.Status.INTERNAL)
 @NullMarked
