@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.store.file;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.PowerCutError;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -160,9 +162,13 @@ class CompressedSegmentsTest {
         assertModel(store);
     }
 
+    /** Only a real disk tells that an open file was replaced. */
     @Test
-    void shouldServeASegmentWhileAnErasureReplacesItsFile() throws IOException {
-        FileStreamStore store = appended();
+    void shouldServeASegmentWhileAnErasureReplacesItsFile(@TempDir Path folder) throws IOException {
+        FileStoreContext context =
+                new FileStoreContext(Disk.system(), rig.log, Runnable::run, rig.options, rig.memory, _ -> true);
+        FileStreamStore store =
+                fill(FileStreamStore.create(context, folder.resolve("s"), FileStoreRig.ASSET, "S", FileStoreRig.META));
         settle(store);
         remove(store, 2, true);
         var work = store.asset().checkpoint(rig.log.position());
@@ -174,6 +180,7 @@ class CompressedSegmentsTest {
 
         assertThat(store.displacedFile()).isNull();
         assertModel(store);
+        store.close();
     }
 
     @Test
@@ -320,8 +327,11 @@ class CompressedSegmentsTest {
     }
 
     private FileStreamStore appended() {
+        return fill(rig.create());
+    }
+
+    private FileStreamStore fill(FileStreamStore store) {
         model.clear();
-        FileStreamStore store = rig.create();
         for (int i = 1; i <= MESSAGES; i++) {
             append(store, ((i == 2 ? SECRET : "kept-" + i) + "x".repeat(167)).substring(0, 167));
         }
