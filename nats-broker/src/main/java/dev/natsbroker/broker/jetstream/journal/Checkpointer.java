@@ -220,7 +220,12 @@ final class Checkpointer {
 
     /** Whether the last checkpoint would have freed space, but lacked the space to be written. */
     boolean lackedSpaceToFree() {
-        return foundNoSpace && (freesSpace || files.inUseCount() > 1);
+        return foundNoSpace && (freesSpace || files.inUseCount() > 1 || wouldFreeSpace());
+    }
+
+    /** A checkpoint can be the first to find the disk full, and has then not asked its assets. */
+    private boolean wouldFreeSpace() {
+        return !oneByOne && assets.stream().anyMatch(asset -> asset.isDirty() && asset.freesSpace());
     }
 
     /** Whether there is anything that a checkpoint would write. */

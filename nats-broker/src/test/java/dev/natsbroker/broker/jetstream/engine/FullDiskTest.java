@@ -30,15 +30,22 @@ class FullDiskTest {
             new FileStoreOptions(1 << 17, 1 << 12, 1 << 20, 2, DiskIndexOptions.DEFAULT));
     private static final long CAPACITY = 3 << 20;
     private static final String FULL = "\"err_code\":10023";
-    private static final String PAYLOAD = "x".repeat(1000);
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));
     private final List<EngineLife.Heard> heard = new ArrayList<>();
     private SimulatedDisk disk = new SimulatedDisk(1);
-    private EngineLife server = new EngineLife(disk, clock, SHAPE.withBlobs(blobs()), 1, heard::add);
+    private EngineLife server = new EngineLife(disk, clock, shape(), 1, heard::add);
 
     BlobOptions blobs() {
         return BlobOptions.NONE;
+    }
+
+    EngineLife.Shape shape() {
+        return SHAPE.withBlobs(blobs());
+    }
+
+    String payload() {
+        return "x".repeat(1000);
     }
 
     @BeforeEach
@@ -51,13 +58,13 @@ class FullDiskTest {
             ask("$JS.API.STREAM.CREATE." + name, config(name, ""));
         }
         for (int i = 0; i < 500; i++) {
-            ask("A", PAYLOAD);
-            ask("B", PAYLOAD);
+            ask("A", payload());
+            ask("B", payload());
         }
         fill("C");
     }
 
-    private static String config(String name, String more) {
+    String config(String name, String more) {
         return "{\"name\":\"" + name + "\",\"subjects\":[\"" + name + "\"],\"storage\":\"file\"" + more + "}";
     }
 
@@ -72,7 +79,7 @@ class FullDiskTest {
     private void fill(String stream) {
         int refused = 0;
         for (int i = 0; i < 20_000 && refused < 20; i++) {
-            String answer = ask(stream, PAYLOAD);
+            String answer = ask(stream, payload());
             if (answer.contains("error")) {
                 assertThat(answer).contains(FULL);
                 refused++;
@@ -93,7 +100,7 @@ class FullDiskTest {
     private void requireSpace(long before, long bytes) {
         letTimePass(10);
         assertThat(disk.usedBytes()).isLessThan(before - bytes);
-        assertThat(ask("C", PAYLOAD)).contains("\"seq\":");
+        assertThat(ask("C", payload())).contains("\"seq\":");
         assertThat(server.troubles).isEmpty();
         assertThat(server.hasFailed()).isFalse();
     }
@@ -118,7 +125,7 @@ class FullDiskTest {
 
     @Test
     void shouldRejectPublishesAndServeReads() {
-        assertThat(ask("A", PAYLOAD)).contains(FULL);
+        assertThat(ask("A", payload())).contains(FULL);
         assertThat(ask("$JS.API.STREAM.MSG.GET.A", "{\"seq\":7}")).contains("\"seq\":7");
         assertThat(ask("$JS.API.STREAM.MSG.GET.C", "{\"seq\":1000000}")).contains("\"err_code\":10037");
         assertThat(ask("$JS.API.STREAM.INFO.C", "")).contains("\"messages\"");
@@ -185,13 +192,13 @@ class FullDiskTest {
         for (int round = 0; round < 5; round++) {
             ask("$JS.API.STREAM.PURGE.C", "");
             letTimePass(5);
-            assertThat(ask("C", PAYLOAD)).contains("\"seq\":");
+            assertThat(ask("C", payload())).contains("\"seq\":");
             fill("C");
         }
         long kept = messages("C");
 
         disk = disk.image(true);
-        server = new EngineLife(disk, clock, SHAPE.withBlobs(blobs()), 1, heard::add);
+        server = new EngineLife(disk, clock, shape(), 1, heard::add);
         server.start();
 
         assertThat(server.troubles).isEmpty();
@@ -203,13 +210,13 @@ class FullDiskTest {
     void shouldStartOnAFullDisk() throws IOException {
         disk = disk.image(false);
         disk.capacity(CAPACITY);
-        server = new EngineLife(disk, clock, SHAPE.withBlobs(blobs()), 1, heard::add);
+        server = new EngineLife(disk, clock, shape(), 1, heard::add);
         server.start();
 
         assertThat(messages("A")).isEqualTo(500);
         assertThat(ask("$JS.API.STREAM.MSG.GET.A", "{\"seq\":7}")).contains("\"seq\":7");
         ask("$JS.API.STREAM.PURGE.A", "");
         letTimePass(10);
-        assertThat(ask("B", PAYLOAD)).contains("\"seq\":501");
+        assertThat(ask("B", payload())).contains("\"seq\":501");
     }
 }
