@@ -39,7 +39,8 @@ def command_line() -> argparse.ArgumentParser:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("peer", help="the executable of nats-server")
     parser.add_argument("--sides", default="ours,nats-server", metavar="SIDE,SIDE",
-                        help="of ours, nats-server, nats-server-sync (with sync_interval: always) and NAME=LAUNCHER; the first two by default")
+                        help="of ours, nats-server, ours-paused (with read_pause: 1ms), nats-server-sync (with sync_interval: always) and "
+                             "NAME=LAUNCHER; the first two by default")
     parser.add_argument("--seconds", type=float, default=SECONDS, help="of each measurement; %(default)s by default")
     parser.add_argument("--warm-up", type=float, default=WARM_UP_SECONDS, metavar="SECONDS", help="%(default)s by default")
     parser.add_argument("--sync-delay", type=float, default=0, metavar="MS", help="makes each sync of a JVM that much slower")
@@ -53,12 +54,13 @@ def command_line() -> argparse.ArgumentParser:
 
 def side_of(argument: str, options: argparse.Namespace) -> Side:
     name, _, launcher = argument.partition("=")
-    executable = launcher or {"ours": options.ours, "nats-server": options.peer, "nats-server-sync": options.peer}.get(name)
+    executable = launcher or {"ours": options.ours, "ours-paused": options.ours, "nats-server": options.peer, "nats-server-sync": options.peer}.get(name)
     if not executable:
-        raise Failure(f"there is no side {name}; choose from ours, nats-server, nats-server-sync and NAME=LAUNCHER")
+        raise Failure(f"there is no side {name}; choose from ours, ours-paused, nats-server, nats-server-sync and NAME=LAUNCHER")
     if not shutil.which(executable):
         raise Failure(f"the side {name} needs an executable, which {executable} is not")
-    side = Side(name, executable, syncs_always=name == "nats-server-sync", sync_delay_ms=options.sync_delay)
+    side = Side(name, executable, syncs_always=name == "nats-server-sync", sync_delay_ms=options.sync_delay,
+                settings='read_pause: "1ms"\n' if name == "ours-paused" else "")
     if side.syncs_always and side.sync_delay_ms:
         raise Failure("--sync-delay does not reach nats-server-sync: leave out one of them")
     return side

@@ -43,6 +43,7 @@ class Side(NamedTuple):
     executable: str
     syncs_always: bool = False
     sync_delay_ms: float = 0
+    settings: str = ""
 
 
 class Member(Server):
@@ -108,7 +109,7 @@ class Deployment(Workspace):
 
     def _configuration(self, member: Member) -> str:
         sync = ", sync_interval: always" if self.side.syncs_always else ""
-        text = SERVER.format(name=member.name, host=HOST, monitor=member.monitor, store=member.store, sync=sync)
+        text = SERVER.format(name=member.name, host=HOST, monitor=member.monitor, store=member.store, sync=sync) + self.side.settings
         tls = TLS.format(tools=self.tools) if self.login else ""
         if self.login:
             text += tls + USER.format(login=self.login)
