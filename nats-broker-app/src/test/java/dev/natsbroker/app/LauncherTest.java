@@ -426,6 +426,29 @@ class LauncherTest {
         assertThat(launch().output()).contains("-XX:+UseZGC").doesNotContain("G1", "Serial", "MaxNewSize");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', true",
+        "-XX:MaxHeapFreeRatio=40, false",
+        "-Xmaxf0.4, false",
+        "@jvm.options, false",
+        "-XX:VMOptionsFile=jvm.options, false",
+        "-XX:+UseSerialGC, false"
+    })
+    void shouldLeaveShrinkingToAnIdleServerUnlessTheOperatorMayHaveChosenTheRatios(String options, boolean expected)
+            throws Exception {
+        machineHas(8192, 2);
+        operatorOptions = options;
+        alreadyBuilt();
+
+        String output = launch().output();
+
+        assertThat(output).startsWith("started");
+        assertThat(output.contains("-XX:MinHeapFreeRatio=60 -XX:MaxHeapFreeRatio=100"))
+                .isEqualTo(expected);
+        assertThat(output.contains("-Dnatsbroker.heap.shrinks-when-idle=true")).isEqualTo(expected);
+    }
+
     @Test
     void shouldUseACacheThatALargerMachineHasMade() throws Exception {
         machineHas(8192, 2);

@@ -19,6 +19,10 @@ final class ShrinkingCollection implements Runnable {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         String least = jvm.getVMOption(LEAST_FREE).getValue();
         String most = jvm.getVMOption(MOST_FREE).getValue();
+        if (!most.equals("100")) { // an operator has changed it with jcmd
+            System.gc();
+            return;
+        }
         // The JVM refuses a minimum above the maximum, hence the two orders.
         jvm.setVMOption(LEAST_FREE, "30");
         jvm.setVMOption(MOST_FREE, "50");
