@@ -42,6 +42,7 @@ public final class ReplyInbox implements ReplyReceiver {
 
     private final Connection connection;
     private final StatisticsCollector statistics;
+    private final AtomicBoolean needsPing;
     private final String prefix;
     private final String wildcard;
     private final NUID tokens = new NUID();
@@ -56,8 +57,9 @@ public final class ReplyInbox implements ReplyReceiver {
     /** jnats shows it only in a message, so the first replies come through the dispatcher. */
     private volatile byte @Nullable [] sid;
 
-    private ReplyInbox(Connection connection, StatisticsCollector statistics) {
+    private ReplyInbox(Connection connection, StatisticsCollector statistics, AtomicBoolean needsPing) {
         this.connection = connection;
+        this.needsPing = needsPing;
         this.statistics = statistics;
         this.prefix = connection.createInbox() + ".";
         this.wildcard = prefix + "*";
@@ -65,21 +67,27 @@ public final class ReplyInbox implements ReplyReceiver {
 
     /** Gives a new connection of the starter an inbox, which subscribes at the first request, and is forgotten when the connection closes. */
     public static void addTo(Connection connection) {
-        if (!needsRequestsOfJnats(connection.getOptions())
+        AtomicBoolean needsPing = PingNeed.of(connection);
+        if (needsPing != null
+                && !needsRequestsOfJnats(connection.getOptions())
                 && connection.getStatistics() instanceof StatisticsCollector statistics) {
-            ReplyInbox inbox = new ReplyInbox(connection, statistics);
+            ReplyInbox inbox = new ReplyInbox(connection, statistics, needsPing);
             ALL.put(connection, inbox);
             connection.addConnectionListener((same, event) -> inbox.endIfClosed());
             inbox.endIfClosed();
         }
     }
 
-    /** These options apply only to what jnats does itself, and a tracing agent would take ours for publishes. */
+    /**
+     * The first options apply only to what jnats does itself, and a tracing agent would take ours for publishes. An application's executor may have
+     * no thread left for a further dispatcher.
+     */
     private static boolean needsRequestsOfJnats(Options options) {
         return options.isOldRequestStyle()
                 || options.isTrackAdvancedStats()
                 || options.getReadListener() != null
-                || AgentTrace.HAS_AGENT;
+                || AgentTrace.HAS_AGENT
+                || !options.executorIsInternal();
     }
 
     /**
@@ -171,6 +179,7 @@ public final class ReplyInbox implements ReplyReceiver {
 
     @Override
     public void receive(Message reply, long size) {
+        needsPing.set(false);
         statistics.incrementIn(size);
         answer(reply);
     }

@@ -34,6 +34,8 @@
  *   <tr><td>Its reader queues all messages of one read before the next, and counts the bytes that each has on the wire.
  *       <td>{@code ReplyInboxTest.shouldCompleteARequestAfterEarlierMessagesAreQueued}, {@code ReplyInboxTest.shouldCountAsJnatsDoes}
  *       <td>a handler on the reader thread
+ *   <tr><td>It skips a PING while its field {@code needPing} is false.
+ *       <td>{@code ReplyInboxTest.shouldTakeAReplyAsASignOfLife}<td>a handler on the reader thread
  *   <tr><td>A dispatcher ignores a second subscription of its default handler to a subject, but refuses it during a drain.
  *       <td>{@code ReplyInboxTest.shouldNotSendARequestDuringADrain}<td>a status for a draining connection
  *   <tr><td>Copies of its headers share the lists in the field {@code valuesMap}, which {@code ValueLists} in {@code support} reads.

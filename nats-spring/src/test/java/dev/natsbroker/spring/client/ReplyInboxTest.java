@@ -28,6 +28,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssertAlternative;
@@ -322,6 +327,48 @@ public class ReplyInboxTest {
                     .requestAsync(Headers.class)
                     .join();
             assertThat(headers.add("Tag", "added").get("Tag")).containsExactly("sent", "added");
+        }
+    }
+
+    @Test
+    void shouldTakeAReplyAsASignOfLife() throws Exception {
+        // given: a timer of PINGs that the test runs
+        CompletableFuture<Runnable> ping = new CompletableFuture<>();
+        Duration interval = Duration.ofDays(7);
+        try (var timers = new ScheduledThreadPoolExecutor(1) {
+            @Override
+            public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long delay, long period, TimeUnit unit) {
+                if (unit.toNanos(period) == interval.toNanos()) {
+                    ping.complete(task);
+                }
+                return super.scheduleAtFixedRate(task, delay, period, unit);
+            }
+        }) {
+            connect(options -> options.pingInterval(interval).scheduledExecutor(timers));
+            assertEchoes("first");
+            connection.flush(LIMIT);
+            long pings = connection.getStatistics().getPings();
+
+            // when
+            assertEchoes("second");
+            ping.get(LIMIT.toSeconds(), TimeUnit.SECONDS).run();
+
+            // then
+            assertThat(connection.getStatistics().getPings()).isEqualTo(pings);
+            factory.destroy(); // before its timers
+        }
+    }
+
+    @Test
+    void shouldNeedNoFurtherThreadOfTheApplicationsExecutor() {
+        try (ExecutorService threads = Executors.newFixedThreadPool(3)) {
+            connect(options -> options.executor(threads));
+            try {
+                assertThat(template.request("echo", "blocking", String.class)).isEqualTo("blocking");
+                assertEchoes("asynchronous");
+            } finally {
+                factory.destroy();
+            }
         }
     }
 
