@@ -444,7 +444,7 @@ class LauncherTest {
         String output = launch().output();
 
         assertThat(output).startsWith("started");
-        assertThat(output.contains("-XX:MinHeapFreeRatio=60 -XX:MaxHeapFreeRatio=100"))
+        assertThat(output.contains("-XX:MinHeapFreeRatio=60 -XX:MaxHeapFreeRatio=80"))
                 .isEqualTo(expected);
         assertThat(output.contains("-Dnatsbroker.heap.shrinks-when-idle=true")).isEqualTo(expected);
     }

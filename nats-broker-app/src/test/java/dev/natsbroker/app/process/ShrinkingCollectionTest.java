@@ -14,7 +14,7 @@ class ShrinkingCollectionTest {
     private final HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
 
     @ParameterizedTest
-    @CsvSource({"60, 100", "10, 20"})
+    @CsvSource({"60, 80", "10, 20"})
     void shouldLeaveTheRatiosAsItHasFoundThem(String least, String most) {
         List<String> usual = ratios();
         try {
