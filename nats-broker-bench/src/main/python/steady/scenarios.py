@@ -118,7 +118,7 @@ def pushed(rate: int, count: int, consumers: int, bench: Bench) -> Row:
 
 
 def work_queue(size: int, bench: Bench, **config: object) -> Row:
-    streams = Streams(bench.api, "Q", retention="workqueue", **config)
+    streams = Streams(bench.api, "Q", 1, retention="workqueue", **config)
     streams.add_consumers(deliver_policy="all")
     load = {"size": size, "window": 250, "lag": 2000, "ids": 1}
     bench.run("stream", streams, **load, seconds=bench.warm_up_seconds / 2)
