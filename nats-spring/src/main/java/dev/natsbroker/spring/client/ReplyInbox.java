@@ -4,7 +4,6 @@ import dev.natsbroker.spring.NatsClock;
 import dev.natsbroker.spring.client.wire.Ascii;
 import dev.natsbroker.spring.client.wire.ReplyReceiver;
 import io.nats.client.Connection;
-import io.nats.client.Dispatcher;
 import io.nats.client.Message;
 import io.nats.client.NUID;
 import io.nats.client.Options;
@@ -19,16 +18,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open asynchronous requests of one connection, and the subscription for their replies. A request ends as one of jnats does, and counts in the
- * same statistics. Thread-safe.
+ * The open asynchronous requests of one connection. A request ends as one of jnats does, and counts in the same statistics. Thread-safe.
  *
  * <p>Design note: jnats writes each of its own requests to the socket by itself. These are ordinary publishes, so those that wait share one write.
- * Their replies come straight from the inbound filter, unless the application has a data port without it.
+ * Their replies come straight from the inbound filter. They use jnats's subscription, because a server may limit a client's subscriptions.
  */
 public final class ReplyInbox implements ReplyReceiver {
     private static final Map<Connection, ReplyInbox> ALL = new ConcurrentHashMap<>();
@@ -42,52 +38,41 @@ public final class ReplyInbox implements ReplyReceiver {
 
     private final Connection connection;
     private final StatisticsCollector statistics;
-    private final AtomicBoolean needsPing;
+    private final RequestState state;
     private final String prefix;
-    private final String wildcard;
     private final NUID tokens = new NUID();
     private final Map<String, OpenRequest> open = new ConcurrentHashMap<>();
     private final AtomicBoolean isCheckDue = new AtomicBoolean();
 
-    /** Keeps all requests behind the subscription. */
-    private final Lock subscribing = new ReentrantLock();
-
-    private volatile @Nullable Dispatcher dispatcher;
-
-    /** jnats shows it only in a message, so the first replies come through the dispatcher. */
+    /** jnats shows it only in a message, so requests are left to jnats until one has had a reply. */
     private volatile byte @Nullable [] sid;
 
-    private ReplyInbox(Connection connection, StatisticsCollector statistics, AtomicBoolean needsPing) {
+    private ReplyInbox(Connection connection, StatisticsCollector statistics, RequestState state) {
         this.connection = connection;
-        this.needsPing = needsPing;
         this.statistics = statistics;
-        this.prefix = connection.createInbox() + ".";
-        this.wildcard = prefix + "*";
+        this.state = state;
+        this.prefix = state.inbox().substring(0, state.inbox().length() - 1);
     }
 
-    /** Gives a new connection of the starter an inbox, which subscribes at the first request, and is forgotten when the connection closes. */
+    /** Gives an inbox to a new connection of the starter that has a {@link FilteredSocket}. It is forgotten when the connection closes. */
     public static void addTo(Connection connection) {
-        AtomicBoolean needsPing = PingNeed.of(connection);
-        if (needsPing != null
+        RequestState state = RequestState.of(connection);
+        if (state != null
                 && !needsRequestsOfJnats(connection.getOptions())
                 && connection.getStatistics() instanceof StatisticsCollector statistics) {
-            ReplyInbox inbox = new ReplyInbox(connection, statistics, needsPing);
+            ReplyInbox inbox = new ReplyInbox(connection, statistics, state);
             ALL.put(connection, inbox);
             connection.addConnectionListener((same, event) -> inbox.endIfClosed());
             inbox.endIfClosed();
         }
     }
 
-    /**
-     * The first options apply only to what jnats does itself, and a tracing agent would take ours for publishes. An application's executor may have
-     * no thread left for a further dispatcher.
-     */
+    /** These options apply only to what jnats does itself, and a tracing agent would take our requests for publishes. */
     private static boolean needsRequestsOfJnats(Options options) {
         return options.isOldRequestStyle()
                 || options.isTrackAdvancedStats()
                 || options.getReadListener() != null
-                || AgentTrace.HAS_AGENT
-                || !options.executorIsInternal();
+                || AgentTrace.HAS_AGENT;
     }
 
     /**
@@ -97,9 +82,14 @@ public final class ReplyInbox implements ReplyReceiver {
     public static CompletableFuture<Message> request(
             Connection connection, String subject, @Nullable Headers headers, byte[] body, Duration timeout) {
         ReplyInbox inbox = of(connection);
-        return inbox != null && inbox.subscribe()
-                ? inbox.send(subject, headers, body, timeout)
-                : requestThroughJnats(connection, subject, headers, body, timeout);
+        if (inbox != null && inbox.sid != null && inbox.state.isSubscribed()) {
+            return inbox.send(subject, headers, body, timeout);
+        }
+        CompletableFuture<Message> reply = requestThroughJnats(connection, subject, headers, body, timeout);
+        if (inbox != null) {
+            var _ = reply.thenAccept(message -> inbox.sid = Ascii.bytes(message.getSID()));
+        }
+        return reply;
     }
 
     /** The same with dependent actions that never run on the reader thread. */
@@ -112,43 +102,9 @@ public final class ReplyInbox implements ReplyReceiver {
         return connection == null ? null : ALL.get(connection);
     }
 
-    /** Returns false if the connection is closed or draining. A draining one still publishes, but no reply would arrive. */
-    private boolean subscribe() {
-        try {
-            Dispatcher present = dispatcher;
-            if (present == null) {
-                subscribeFirst();
-            } else {
-                present.subscribe(wildcard); // changes nothing, but is the only call that tells of a drain
-            }
-            return true;
-        } catch (IllegalStateException e) {
-            return false;
-        }
-    }
-
-    private void subscribeFirst() {
-        subscribing.lock();
-        try {
-            if (dispatcher == null) {
-                Dispatcher created = connection.createDispatcher(this::receiveDispatched);
-                try {
-                    dispatcher = created.subscribe(wildcard);
-                } catch (RuntimeException e) {
-                    // The outgoing queue may be full, and the next request tries again.
-                    connection.closeDispatcher(created);
-                    throw e;
-                }
-            }
-        } finally {
-            subscribing.unlock();
-        }
-    }
-
     private CompletableFuture<Message> send(String subject, @Nullable Headers headers, byte[] body, Duration timeout) {
         long nanos = timeout.toNanos();
-        String token = tokens.nextSequence();
-        OpenRequest request = new OpenRequest(sid == null ? prefix + token : prefix + token + MARK);
+        OpenRequest request = new OpenRequest(prefix + tokens.nextSequence() + MARK);
         statistics.incrementOutstandingRequests();
         open.put(request.replyTo, request);
         try {
@@ -179,19 +135,8 @@ public final class ReplyInbox implements ReplyReceiver {
 
     @Override
     public void receive(Message reply, long size) {
-        needsPing.set(false);
+        state.needsPing().set(false);
         statistics.incrementIn(size);
-        answer(reply);
-    }
-
-    private void receiveDispatched(Message reply) {
-        if (sid == null) {
-            sid = Ascii.bytes(reply.getSID());
-        }
-        answer(reply);
-    }
-
-    private void answer(Message reply) {
         OpenRequest request = remove(reply.getSubject());
         if (request == null) {
             return;

@@ -36,6 +36,9 @@
  *       <td>a handler on the reader thread
  *   <tr><td>It skips a PING while its field {@code needPing} is false.
  *       <td>{@code ReplyInboxTest.shouldTakeAReplyAsASignOfLife}<td>a handler on the reader thread
+ *   <tr><td>Its fields {@code mainInbox} and {@code inboxDispatcher} hold its subscription for replies, whose id outlasts a reconnect.
+ *       <td>{@code ReplyInboxTest.shouldNeedNoFurtherSubscription}, {@code ReplyInboxTest.shouldKeepARequestOpenThroughAReconnect}
+ *       <td>requests that share a write
  *   <tr><td>A dispatcher ignores a second subscription of its default handler to a subject, but refuses it during a drain.
  *       <td>{@code ReplyInboxTest.shouldNotSendARequestDuringADrain}<td>a status for a draining connection
  *   <tr><td>Copies of its headers share the lists in the field {@code valuesMap}, which {@code ValueLists} in {@code support} reads.

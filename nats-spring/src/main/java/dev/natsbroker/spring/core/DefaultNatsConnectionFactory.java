@@ -225,7 +225,9 @@ public final class DefaultNatsConnectionFactory
         boolean isFiltered = FilteringDataPort.isUsedBy(made.getOptions());
         producer = Producers.start(
                 made, new Producer.Settings(jetStreamOptions, scheduler, publishCounts, isFiltered, partitionRoutes));
-        ReplyInbox.addTo(made);
+        if (isFiltered) {
+            ReplyInbox.addTo(made);
+        }
         preparations.begin();
     }
 

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.client;
 import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -96,7 +97,12 @@ public class ReplyInboxTest {
     /** After the first reply, the inbound filter takes the others. */
     private void connectAndAsk() {
         connect(options -> options);
+        assertEchoesAndAwaitInbox();
+    }
+
+    private void assertEchoesAndAwaitInbox() {
         assertEchoes("first");
+        await().until(() -> requireNonNull(ReplyInbox.of(connection)).sid() != null);
     }
 
     private CompletableFuture<String> ask(String subject, String text) {
@@ -192,6 +198,7 @@ public class ReplyInboxTest {
         connect(options -> options);
 
         failureOf(ask("nobody", "first")).isInstanceOf(NoRespondersException.class);
+        assertEchoesAndAwaitInbox();
         failureOf(ask("nobody", "second")).isInstanceOf(NoRespondersException.class);
     }
 
@@ -265,6 +272,7 @@ public class ReplyInboxTest {
     @Tag("full")
     void shouldFailOpenRequestsWhileAConnectionListenerBlocks() {
         connect(options -> options.maxReconnects(0));
+        assertEchoesAndAwaitInbox();
         connection.addConnectionListener((same, event) -> released.join());
         CompletableFuture<String> reply = ask("manual", "");
 
@@ -345,7 +353,7 @@ public class ReplyInboxTest {
             }
         }) {
             connect(options -> options.pingInterval(interval).scheduledExecutor(timers));
-            assertEchoes("first");
+            assertEchoesAndAwaitInbox();
             connection.flush(LIMIT);
             long pings = connection.getStatistics().getPings();
 
@@ -370,6 +378,20 @@ public class ReplyInboxTest {
                 factory.destroy();
             }
         }
+    }
+
+    @Test
+    void shouldNeedNoFurtherSubscription() {
+        connectAndAsk();
+
+        assertThat(template.request("echo", "blocking", String.class)).isEqualTo("blocking");
+        assertEchoes("asynchronous");
+
+        long id = connection.getServerInfo().getClientId();
+        assertThat(requireNonNull(nats.broker().view().clients().find(id))
+                        .snapshot(false)
+                        .subscriptions())
+                .isOne();
     }
 
     @Test

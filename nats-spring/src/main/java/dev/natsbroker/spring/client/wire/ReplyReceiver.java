@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Has a subscription whose marked messages the {@link InboundFilter} keeps from jnats. Called by the reader thread, so it must not block. */
 public interface ReplyReceiver {
-    /** Ends the reply subjects that were made when the {@link #sid} was known. So all replies to a request take one way, and keep their order. */
+    /** Ends the receiver's reply subjects, and none of jnats, which has the same subscription. */
     char MARK = '-';
 
     /** The id of the subscription; null while it is not known. */
