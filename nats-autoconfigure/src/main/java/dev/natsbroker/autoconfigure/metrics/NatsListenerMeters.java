@@ -14,6 +14,8 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.search.Search;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -97,7 +99,12 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
                 .register(registry);
         removeOfPredecessor(WAITING, tags);
         bindWait(listener, tags, "none");
-        listener.onWait(exception -> bindWait(listener, tags, exception.getName()));
+        Set<Class<?>> bound = ConcurrentHashMap.newKeySet(); // a registry warns of a repeated registration
+        listener.onWait(exception -> {
+            if (bound.add(exception)) {
+                bindWait(listener, tags, exception.getName());
+            }
+        });
         removeOfPredecessor("nats.listener.kept", tags);
         Gauge.builder("nats.listener.kept", listener, StreamListenerContainer::countKept)
                 .baseUnit("messages")
@@ -125,7 +132,7 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
                 JetStreamListenerState::misplaced);
     }
 
-    /** The gauge for an exception exists from the first wait for it. A registry ignores a repeated registration. */
+    /** The gauge for an exception exists from the first wait for it. */
     private void bindWait(StreamListenerContainer listener, Tags tags, String exception) {
         TimeGauge.builder(WAITING, listener, TimeUnit.MILLISECONDS, each -> waited(each, exception))
                 .description("Time for which the listener has been waiting for the end of an outage")

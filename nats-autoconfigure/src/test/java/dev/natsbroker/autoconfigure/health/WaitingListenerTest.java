@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,8 +34,11 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @Tag("full")
+@ExtendWith(OutputCaptureExtension.class)
 class WaitingListenerTest {
     private static NatsBroker broker;
 
@@ -70,7 +74,7 @@ class WaitingListenerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"listener", "listeners.billing"})
-    void shouldShowSinceWhenAndWhyItWaitsAndStayUp(String level) {
+    void shouldShowSinceWhenAndWhyItWaitsAndStayUp(String level, CapturedOutput log) {
         String property =
                 "nats.jetstream." + level + ".pause-on=java.net.SocketTimeoutException,java.net.SocketException";
         application.withPropertyValues(property).run(context -> {
@@ -108,6 +112,7 @@ class WaitingListenerTest {
             await().until(() -> endpoint.nats().waiting().isEmpty());
             assertThat(gauge.value()).isZero();
             assertThat(indicator.health().getDetails()).doesNotContainKey("waiting");
+            assertThat(log).doesNotContain("already registered");
         });
     }
 
