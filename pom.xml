@@ -80,8 +80,8 @@
     <avro.version>1.12.2</avro.version>
     <debezium.version>3.8.0.Final</debezium.version>
     <cloudevents.version>5.1.0</cloudevents.version>
-    <!-- Only samples/flink has these two. -->
-    <flink.version>2.4.0</flink.version>
+    <!-- Only samples/flink has these two. Of the later versions of Flink, some modules cannot be downloaded from the repository that we build with. -->
+    <flink.version>2.3.0</flink.version>
     <flink-connector-nats.version>2.1.4</flink-connector-nats.version>
     <apiguardian.version>1.1.2</apiguardian.version>
     <!-- The artifact that jnats has, so that an application with both gets one copy. nats-broker-bom repeats the version. -->
