@@ -128,6 +128,12 @@ public class ReplyInboxTest {
     void shouldGiveEachRequestItsReplyFromTheFirstOn() {
         connect(options -> options);
 
+        assertManyAreEchoed(); // begins with requests of jnats
+        assertEchoesAndAwaitInbox();
+        assertManyAreEchoed();
+    }
+
+    private void assertManyAreEchoed() {
         List<CompletableFuture<Boolean>> matches = IntStream.range(0, 200)
                 .parallel()
                 .mapToObj(i -> i + "x".repeat(i % 50 == 0 ? 200_000 : i))
