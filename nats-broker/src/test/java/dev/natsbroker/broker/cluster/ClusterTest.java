@@ -41,7 +41,9 @@ class ClusterTest {
                 RawClient third = cluster.connect(2)) {
             first.send("SUB work group 1\r\n").expectSilenceUntilPong();
             second.send("SUB work group 2\r\nSUB work group 2b\r\n").expectSilenceUntilPong();
-            cluster.awaitInterest(2, 2);
+            // The group counts as one subscription from its first member on. This one is announced after its second.
+            second.send("SUB later 2c\r\n").expectSilenceUntilPong();
+            cluster.awaitInterest(2, 3);
 
             third.send("SUB all 3\r\n" + "PUB work 0\r\n\r\n".repeat(messages)).expectSilenceUntilPong();
             third.send("PUB done.first 0\r\n\r\n").expectSilenceUntilPong();
