@@ -7,13 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.JetStreamException;
 import io.nats.client.Connection;
+import io.nats.client.Message;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
 
 /** How much {@code consume} pulls, and when. */
@@ -118,29 +117,29 @@ class ConsumeWindowTest {
     /** Each cancellation leaves a request at the server for a moment, which can take a job and return it. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldNotUseUpDeliveriesWhenAnIdleSubscriberIsCancelledOften(boolean isPartitioned) {
+    void shouldNotUseUpDeliveriesWhenAnIdleSubscriberIsCancelledOften(boolean isPartitioned) throws Exception {
         // A job that is in transit when that request is dropped has to wait for its redelivery.
         Sources.Jobs jobs = sources.jobs(isPartitioned, Duration.ofSeconds(2));
-        Set<Integer> done = ConcurrentHashMap.newKeySet();
-        Flux<Integer> acknowledged = jobs.acknowledged().doOnNext(done::add);
-        AtomicInteger timeouts = new AtomicInteger();
-        Disposable impatient = acknowledged
-                .timeout(Duration.ofMillis(15))
-                .doOnError(timeout -> timeouts.incrementAndGet())
-                .retry()
-                .subscribe();
+        Sinks.Many<Message> pulls = Sinks.many().multicast().directBestEffort();
+        Connection observer = nats.connect();
+        observer.createDispatcher(pulls::tryEmitNext).subscribe("$JS.API.CONSUMER.MSG.NEXT.>");
+        observer.flush(LIMIT);
+        // A cancelled subscription sends a probe, with the number 0.
+        Flux<Message> requests =
+                pulls.asFlux().filter(pull -> !pull.getReplyTo().endsWith(".0"));
 
-        for (int i = 0; i < 10; i++) {
-            int count = 5 * (i + 1);
-            await().until(() -> timeouts.get() > count);
-            jobs.publish(i);
+        for (int job = 0; job < 15; job++) {
+            jobs.acknowledged().takeUntilOther(requests).repeat(9).blockLast(LIMIT);
+            jobs.publish(job);
+
+            Long deliveries = jobs.deliveries(String.class)
+                    .next()
+                    .delayUntil(delivery -> delivery.ackConfirmed(LIMIT))
+                    .map(delivery -> delivery.message().metaData().deliveredCount())
+                    .block(LIMIT);
+
+            assertThat(deliveries).isBetween(1L, 2L);
         }
-        await().until(() -> timeouts.get() > 100);
-        impatient.dispose();
-
-        Disposable patient = acknowledged.subscribe();
-        await().until(() -> done.size() == 10);
-        patient.dispose();
     }
 
     @Test
