@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The calls of a client. A request is repeated while its receiver is not known in all of the cluster yet. */
 final class Api {
@@ -74,7 +75,7 @@ final class Api {
                     .getData();
             String text = new String(answer, StandardCharsets.UTF_8);
             boolean isRepeatedDeletion = endpoint.startsWith("STREAM.DELETE") && text.contains("stream not found");
-            if (text.contains("\"err_code\"") && !isRepeatedDeletion) {
+            if (JsonMapper.shared().readTree(text).has("error") && !isRepeatedDeletion) {
                 throw new IOException(text);
             }
             return text;
