@@ -49,11 +49,9 @@ class ClusteredPartitionRoutingTest {
                             () -> publish(each.connection()), task -> new Thread(task).start()))
                     .toList();
 
-            long beforeStepDown;
             try {
                 orders.growTo(2);
                 orders.growTo(6);
-                beforeStepDown = admin.info("ORDERS-3").at("/state/last_seq").asLong();
                 admin.makeLeader("ORDERS-3", admin.leaderOf("ORDERS-3").equals("S1") ? "S2" : "S1");
             } finally {
                 isDone.set(true);
@@ -64,7 +62,7 @@ class ClusteredPartitionRoutingTest {
             stored.stream()
                     .collect(Collectors.groupingBy(Stored::subject))
                     .values()
-                    .forEach(ofKey -> assertReadInOrder(ofKey, orders, beforeStepDown));
+                    .forEach(ofKey -> assertReadInOrder(ofKey, orders));
             assertThat(stored).hasSize(sent + 1);
             cluster.await("the deliveries", () -> subscriber.getPendingMessageCount() == sent);
             clients.forEach(each -> assertThat(each.once("orders.ann.hello", new Headers(), "")
@@ -128,15 +126,11 @@ class ClusteredPartitionRoutingTest {
         return round * KEYS;
     }
 
-    /** A publish without a reply subject that reaches the former leader late is stored after later ones, but still once. */
-    private static void assertReadInOrder(List<Stored> ofKey, PartitionedOrders orders, long beforeStepDown) {
-        assertThat(ofKey).extracting(Stored::text).doesNotHaveDuplicates();
+    private static void assertReadInOrder(List<Stored> ofKey, PartitionedOrders orders) {
         for (int i = 1; i < ofKey.size(); i++) {
             Stored before = ofKey.get(i - 1);
             Stored next = ofKey.get(i);
-            if (!next.stream().equals("ORDERS-3") || next.sequence() <= beforeStepDown) {
-                assertThat(next.text()).as("%s after %s", next, before).isEqualTo(Integer.toString(i));
-            }
+            assertThat(next.text()).as("%s after %s", next, before).isEqualTo(Integer.toString(i));
             if (!before.stream().equals(next.stream()) && !before.stream().equals("ORDERS")) {
                 assertThat(before.sequence()).as("%s", before).isLessThanOrEqualTo(orders.boundaryOf(next.stream()));
             }
