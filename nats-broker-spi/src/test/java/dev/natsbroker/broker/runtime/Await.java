@@ -28,14 +28,9 @@ public final class Await {
 
     /** The result of the first call that does not throw, as for an application that tries again. */
     public static <T> T success(Supplier<String> what, Callable<T> call) {
-        return successAfter(Duration.ZERO, what, call);
-    }
-
-    /** Like {@link #success}, where the product itself may wait for {@code timeout} of real time first. */
-    public static <T> T successAfter(Duration timeout, Supplier<String> what, Callable<T> call) {
         AtomicReference<T> result = new AtomicReference<>();
         AtomicReference<Exception> failure = new AtomicReference<>();
-        until(LIMIT.plus(timeout), () -> what.get() + "\nThe last failure: " + failure.get(), () -> {
+        until(() -> what.get() + "\nThe last failure: " + failure.get(), () -> {
             try {
                 result.set(call.call());
                 return true;
@@ -49,15 +44,11 @@ public final class Await {
 
     /** Like {@link #until(String, BooleanSupplier)}, with a description that is made when the limit is reached. */
     public static void until(Supplier<String> what, BooleanSupplier condition) {
-        until(LIMIT, what, condition);
-    }
-
-    private static void until(Duration limit, Supplier<String> what, BooleanSupplier condition) {
         long start = System.nanoTime();
         long pause = FIRST_PAUSE_NANOS;
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > limit.toNanos()) {
-                throw new AssertionError("Not within " + limit.toSeconds() + " s: " + what.get());
+            if (System.nanoTime() - start > LIMIT.toNanos()) {
+                throw new AssertionError("Not within " + LIMIT.toSeconds() + " s: " + what.get());
             }
             LockSupport.parkNanos(pause);
             pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);

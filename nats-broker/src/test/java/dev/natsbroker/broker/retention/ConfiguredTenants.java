@@ -230,6 +230,9 @@ final class ConfiguredTenants implements AutoCloseable {
             return !Api.call(app, "STREAM.INFO." + mirror, "").contains("\"messages\":0");
         });
         Api.call(app, "STREAM.DELETE." + mirror, "");
+        if (replicas > 1) {
+            Api.call(app, "STREAM.LEADER.STEPDOWN." + name, ""); // the handover is still running at the deletion
+        }
         Api.call(app, "STREAM.DELETE." + name, "");
     }
 

@@ -14,11 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Creates and ends each sort of thing on two clusters, with reloads and account pushes in between. {@code -Dtest.count} sets how many in a round. */
@@ -78,13 +76,9 @@ class NothingLeftBehindTest {
     /** The subscriptions that a server makes at their first use. */
     private static final long BUDGET_NOISE_BYTES = 64 << 10;
 
-    /** After an election, a stream waits up to a minute for its predecessors' answers, and another for their late publishes, even if it is deleted. */
-    private static final Duration HANDOVER = Duration.ofMinutes(2);
-
     private List<Fleet> fleets = List.of();
 
     @Test
-    @Timeout(value = 6, unit = TimeUnit.MINUTES)
     void shouldKeepNothingOfWhatHasEnded(@TempDir Path folder) throws IOException, ClassNotFoundException {
         for (String name : MAIN_CLASSES) {
             Class.forName("dev.natsbroker.broker." + name); // a renamed class would never be counted
@@ -153,7 +147,7 @@ class NothingLeftBehindTest {
 
     /** This takes some real time too: a cluster keeps API requests for seconds of a clock that tests cannot move. */
     private <T> T whileTimePasses(String what, Callable<T> check) {
-        return Await.successAfter(HANDOVER, () -> what, () -> {
+        return Await.success(() -> what, () -> {
             fleets.forEach(fleet -> fleet.pass(Duration.ofSeconds(5)));
             return check.call();
         });

@@ -212,7 +212,10 @@ final class Handovers {
                 });
         // Publishes wait for the next leader, or get "no responders", only where they find no subscription.
         cluster.attempts()
-                .awaitEnd(SLOW_TIMEOUT, ended, () -> elections.isGone(successor.server()) || isDeleted(successor))
+                .awaitEnd(
+                        SLOW_TIMEOUT,
+                        ended,
+                        () -> elections.isGone(successor.server()) || successors.isDeleted(successor))
                 .thenRun(stopped.handover::unsubscribe);
         return handedOver.thenApply(areInherited -> true);
     }
@@ -288,11 +291,6 @@ final class Handovers {
                                                 drained -> handOverLate(stopped, successor, sinceNanos, drains + 1));
                     });
         });
-    }
-
-    private boolean isDeleted(Start start) {
-        StreamRecord stream = cluster.catalog().find(start.stream());
-        return stream == null || !stream.created().equals(start.created());
     }
 
     private CompletableFuture<Boolean> sendLate(Leader stopped, Start successor, boolean isLast, byte[] publishes) {

@@ -106,6 +106,11 @@ final class Successors {
         return successors.containsKey(start.number());
     }
 
+    boolean isDeleted(Start start) {
+        StreamRecord stream = cluster.catalog().find(start.stream());
+        return stream == null || !stream.created().equals(start.created());
+    }
+
     private Start startOf(StreamKey key, StreamDefinition definition, long lastSequence) {
         ReplicatedStreamOwner owner = streamOwners.led().values().stream()
                 .filter(each -> each.copiesOf(key).stream()
@@ -136,7 +141,8 @@ final class Successors {
                     successor.handover.open();
                     return awaitAnswers(asked, SLOW_TIMEOUT, elections::isGone);
                 })
-                .thenCompose(over -> cluster.attempts().watch(SLOW_TIMEOUT, successor.predecessors::isEmpty))
+                .thenCompose(over -> cluster.attempts()
+                        .watch(SLOW_TIMEOUT, () -> successor.predecessors.isEmpty() || isDeleted(start)))
                 .thenRun(() -> {
                     successors.remove(start.number());
                     boolean hasInherited = asked.values().stream()
