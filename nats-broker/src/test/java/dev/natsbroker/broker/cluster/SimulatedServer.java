@@ -14,6 +14,7 @@ import dev.natsbroker.broker.transport.simulation.Scheduler;
 import dev.natsbroker.broker.transport.simulation.SimulatedHost;
 import dev.natsbroker.broker.transport.simulation.Wires;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -91,8 +92,18 @@ final class SimulatedServer {
     }
 
     void start() {
+        start(() -> {});
+    }
+
+    /** Its event loops, and all other servers, run for a second before each of its ports accepts connections. */
+    void startSlowly() {
+        start(() -> scheduler.pass(Duration.ofSeconds(1)));
+    }
+
+    private void start(Runnable atEachPort) {
         SimulatedHost host = wires.boot(
                 name, address, loops.applyAsInt(1 + scheduler.random().nextInt(3)));
+        host.whenAccepting(atEachPort);
         SimulatedMachine machine = new SimulatedMachine(host);
         running =
                 new Running(host, machine, machine.start(options(), scheduler.clock(), scheduler.random(), new Log()));

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -121,6 +122,17 @@ public final class Gateways implements AutoCloseable {
         this.settings = settingsOf(options, host);
         this.events = events;
         this.replyPrefix = GatewayReplies.prefix(ownName, info.serverId());
+        addConfigured(gateway);
+    }
+
+    /** Before the routes start, whose gossip would add the same clusters. Each connection to a cluster carries all messages for it. */
+    private void addConfigured(GatewayOptions gateway) {
+        Map<String, List<ServerUrl>> urls = new LinkedHashMap<>();
+        for (GatewayOptions.Remote remote : gateway.remotes()) {
+            urls.computeIfAbsent(remote.name(), name -> new ArrayList<>()).addAll(remote.urls());
+        }
+        urls.remove(ownName);
+        urls.forEach((name, servers) -> add(name, servers, true));
     }
 
     private static Settings settingsOf(BrokerOptions options, PeerHost host) {
@@ -416,11 +428,9 @@ public final class Gateways implements AutoCloseable {
     public void start() {
         port.accept(socket -> opened(socket, null));
         owner.run(this::keepSweeping);
-        owner.run(() -> options().remotes().forEach(remote -> {
-            if (!remote.name().equals(name())) {
-                add(remote.name(), remote.urls(), true).dialer().start(0);
-            }
-        }));
+        owner.run(() -> remotes.values().stream()
+                .filter(RemoteCluster::isConfigured)
+                .forEach(remote -> remote.dialer().start(0)));
     }
 
     /** Otherwise an account without new subscriptions would keep its last ones. */

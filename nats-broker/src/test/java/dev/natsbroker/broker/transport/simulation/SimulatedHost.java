@@ -29,6 +29,7 @@ public final class SimulatedHost implements Network {
     private final List<SimulatedLoop> threads = new ArrayList<>();
     private final List<LoopContext> contexts;
     private final Map<Integer, Port> ports = new HashMap<>();
+    private Runnable onAccepting = () -> {};
     private boolean isClosed;
 
     private record Port(Channel channel, SocketListener.Acceptor acceptor) {}
@@ -46,6 +47,11 @@ public final class SimulatedHost implements Network {
 
     String address() {
         return address;
+    }
+
+    /** Runs {@code task} on the thread that has a port begin to accept connections. */
+    public void whenAccepting(Runnable task) {
+        onAccepting = task;
     }
 
     /** One more thread, which ends with the process. */
@@ -71,6 +77,12 @@ public final class SimulatedHost implements Network {
             @Override
             public SocketAddress localAddress() {
                 return bound;
+            }
+
+            @Override
+            public Channel read() {
+                onAccepting.run();
+                return super.read();
             }
         };
         channel.config().setAutoRead(false);
