@@ -68,6 +68,9 @@ final class Handovers {
     /** For the publishes behind an echo: accounts use other connections, and leaf nodes are further away. */
     private static final Duration LATE_MARGIN = Duration.ofMillis(500);
 
+    /** How long a request waits so that publishes without a reply subject stay in order. Below the two seconds of the Java client. */
+    private static final Duration ORDER_DELAY = Duration.ofSeconds(1);
+
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
 
     /** The successor may have received a rejected publish too, and its acknowledgement is to arrive first. */
@@ -82,6 +85,7 @@ final class Handovers {
     private final Semaphore digests = new Semaphore(DIGESTS_MAX);
     private final Map<StreamKey, Leader> holding = new LinkedHashMap<>();
     private final SharedWait drain;
+    private final SharedWait publishDrain;
     private final SharedWait lateDrain;
     private final Set<PublishHandover> unended = new LinkedHashSet<>();
     private int handingOver;
@@ -95,6 +99,7 @@ final class Handovers {
         this.successors = new Successors(cluster, streamOwners, elections, calls);
         RequestDrain requests = new RequestDrain(cluster);
         this.drain = new SharedWait(cluster.control(), requests::await);
+        this.publishDrain = new SharedWait(cluster.control(), () -> new PublishDrain(cluster).await(elections));
         this.lateDrain = new SharedWait(
                 cluster.control(),
                 () -> requests.awaitAll(elections, SLOW_TIMEOUT.dividedBy(2))
@@ -104,6 +109,7 @@ final class Handovers {
     void start() {
         cluster.hosting().coordinateHandoversBy(StreamCoordinator::new);
         cluster.answer(SUCCEED, this::giveWayTo);
+        new PublishDrain(cluster).start();
         successors.start();
     }
 
@@ -196,7 +202,7 @@ final class Handovers {
         long since = cluster.clusterClock().nanoTime();
         CompletableFuture<Boolean> takesLate = sendLate(stopped, successor, false, new byte[0]);
         CompletableFuture<Boolean> handedOver = haveMarked(stopped, successor)
-                .thenCompose(areMarked -> drain.next())
+                .thenCompose(areMarked -> awaitUnmarked(stopped.handover, since))
                 .thenCompose(drained -> takesLate)
                 .thenCompose(isAnnounced -> handOver(stopped, successor, isAnnounced))
                 .exceptionally(failure -> false);
@@ -228,6 +234,16 @@ final class Handovers {
                 .thenCompose(done ->
                         calls.ask(successor.server(), ASK_FOR_MARKS, new MarkRequest(successor.number(), group)))
                 .exceptionally(failure -> false);
+    }
+
+    /** One that arrives after this is stored behind later ones, or not at all if it has a reply subject, whose publisher retries. */
+    private CompletableFuture<Void> awaitUnmarked(PublishHandover handover, long sinceNanos) {
+        CompletableFuture<Void> arrived = publishDrain.next();
+        BooleanSupplier isUrgent = () -> handover.isAwaited()
+                && (!handover.expectsLate()
+                        || cluster.clusterClock()
+                                .hasPassed(cluster.clusterClock().scaled(ORDER_DELAY), sinceNanos));
+        return drain.next().thenCompose(echoed -> cluster.attempts().awaitEnd(TIMEOUT, arrived, isUrgent));
     }
 
     private String clusterOf(String server) {

@@ -21,6 +21,12 @@ public interface LinkRoundTrips {
                 LinkRoundTrips links = opened.get();
                 return links == null ? CompletableFuture.completedFuture(null) : links.roundTripOnGateways();
             }
+
+            @Override
+            public CompletableFuture<Void> finishReads() {
+                LinkRoundTrips links = opened.get();
+                return links == null ? CompletableFuture.completedFuture(null) : links.finishReads();
+            }
         };
     }
 
@@ -29,4 +35,7 @@ public interface LinkRoundTrips {
 
     /** Makes a round trip on each gateway connection that carries this cluster's subscriptions to another. */
     CompletableFuture<Void> roundTripOnGateways();
+
+    /** Completes when each event loop has passed on the messages that it is reading now, so that a round trip comes after them. */
+    CompletableFuture<Void> finishReads();
 }

@@ -114,6 +114,7 @@ public final class PublishHandover {
     private boolean hasOpened;
     private boolean opensForRequest;
     private volatile boolean hasHeldWithoutReply;
+    private volatile boolean isAwaited;
 
     /** @param receiver stores a publish, or rejects it if the stream has stopped */
     PublishHandover(
@@ -145,6 +146,9 @@ public final class PublishHandover {
     }
 
     void receive(Message message, @Nullable SuccessorMarks marks) {
+        if (phase == Phase.HOLDING && message.hasReply()) {
+            isAwaited = true;
+        }
         if (!isInherited(message, marks) && !isLeftToSuccessor(marks)) {
             take(message, marks);
         }
@@ -349,8 +353,14 @@ public final class PublishHandover {
     public CompletableFuture<Boolean> leaveTo(String group) {
         return ask(() -> {
             groupOfSuccessor = group;
+            isAwaited = commit.hasDeferred() || held.stream().anyMatch(each -> each.publish.hasReply());
             return true;
         });
+    }
+
+    /** Whether a publisher waits for a reply that depends on the handover, here or at the successor. Known after {@link #leaveTo}. */
+    public boolean isAwaited() {
+        return isAwaited;
     }
 
     boolean isLeftToSuccessor(@Nullable SuccessorMarks marks) {

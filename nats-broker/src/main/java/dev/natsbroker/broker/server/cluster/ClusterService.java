@@ -362,6 +362,13 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         return gateways == null ? CompletableFuture.completedFuture(null) : gateways.roundTrip();
     }
 
+    @Override
+    public CompletableFuture<Void> finishReads() {
+        return CompletableFuture.allOf(broker.loops().stream()
+                .map(loop -> CompletableFuture.runAsync(() -> {}, loop::tryExecute))
+                .toArray(CompletableFuture[]::new));
+    }
+
     /** Notifies the other servers that this one is shutting down, so that they send no clients here. */
     @Override
     public void enterLameDuckMode() {

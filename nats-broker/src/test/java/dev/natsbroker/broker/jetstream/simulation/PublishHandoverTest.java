@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client publishes numbers without message ids and never retries, while the stream changes its leader. Only even ones have a reply subject. */
@@ -220,6 +221,29 @@ class PublishHandoverTest {
 
         assertThat(stored()).containsOnlyOnce(0);
         assertThat(leader.listensTo("s")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 400", "true, 1300"})
+    void shouldLimitHowLongARequestWaitsForASlowServer(boolean hasOtherPublishes, int millis) {
+        List<SimulatedServer> others = world.servers.values().stream()
+                .filter(server -> server != leader)
+                .toList();
+        SimulatedServer next = others.get(0);
+        others.get(1).pause(Duration.ofSeconds(6).toNanos());
+        client.order("STREAM.LEADER.STEPDOWN.s", "{'placement':{'preferred':'" + next.name + "'}}");
+        for (int i = 0; i < 300 && !next.listensTo("s"); i++) {
+            if (hasOtherPublishes) {
+                leader.publish(new OutboundMessage().to(new byte[] {'s'}).body(new byte[0], new byte[] {'0'}));
+            }
+            world.runFor(INTERVAL);
+        }
+        List<Heard> acks = new ArrayList<>();
+
+        client.publish("s", client.inbox("", acks::add), "0");
+        world.runFor(Duration.ofMillis(millis));
+
+        assertThat(acks).singleElement().matches(ack -> ack.json().has("seq"));
     }
 
     @Test

@@ -348,6 +348,11 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         inDoubt = new ArrayDeque<>(0);
     }
 
+    /** Whether a publisher waits for the outcome of a deferred message. */
+    public boolean hasDeferred() {
+        return inDoubt != null && !inDoubt.isEmpty();
+    }
+
     /** Acknowledges the deferred messages up to {@code sequence}, which the next leader has committed. */
     public void committedElsewhere(long sequence) {
         while (inDoubt != null && !inDoubt.isEmpty() && inDoubt.element().sequence <= sequence) {
