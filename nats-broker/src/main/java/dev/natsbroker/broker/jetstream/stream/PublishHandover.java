@@ -154,6 +154,12 @@ public final class PublishHandover {
         }
     }
 
+    /** Takes a publish that still waited to be stored when the stream stopped. If it was inherited, {@link #receive} would drop it as a copy. */
+    void takeBack(Message message) {
+        openWith(List.of()); // first, because that passes what is held to receive
+        take(message, null);
+    }
+
     private void take(Message message, @Nullable SuccessorMarks marks) {
         switch (phase) {
             case INHERITING -> {

@@ -105,9 +105,9 @@ final class PublishReceiver implements LaneReceiver {
 
     /** Passes the publishes that wait to the next leader, or rejects them. */
     void stop() {
-        spaceWait.stop(this::receive);
+        spaceWait.stop(handover::takeBack);
         if (parentIds != null) {
-            parentIds.stop(this::receive);
+            parentIds.stop(handover::takeBack);
         }
     }
 

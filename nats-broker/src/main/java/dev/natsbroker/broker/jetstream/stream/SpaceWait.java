@@ -153,7 +153,7 @@ final class SpaceWait {
         end(State.REFUSING, store);
     }
 
-    /** The stream has stopped; {@code receiver} gets those that wait, as if they had just arrived. */
+    /** The stream has stopped; {@code receiver} gets those that wait. */
     void stop(Consumer<Message> receiver) {
         end(State.OPEN, receiver);
     }

@@ -73,6 +73,27 @@ class ClusteredPartitionRoutingTest {
         }
     }
 
+    @Test
+    void shouldPassOnWhatWaitsForTheParentThroughTwoLeaderChanges(@TempDir Path folder) throws Exception {
+        try (ReplicatedCluster cluster = ReplicatedCluster.of(folder, 3)) {
+            ClusterClient client = cluster.connect("S1");
+            PartitionedOrders orders = new PartitionedOrders(client, 3, "customer", 0);
+            orders.growTo(2);
+            client.ok("STREAM.DELETE.ORDERS", "");
+            // A parent that does not answer, like one without a leader.
+            client.ok("STREAM.CREATE.ORDERS", "{'name':'ORDERS','subjects':['other']}");
+            String partition = orders.partitionOf("ann");
+            client.makeLeader(partition, "S1");
+
+            client.connection()
+                    .publish("orders.ann.paid", new Headers().put("Nats-Msg-Id", "1"), "paid".getBytes(UTF_8));
+            client.makeLeader(partition, "S2");
+            client.makeLeader(partition, "S3");
+
+            assertThat(orders.await(1)).extracting(Stored::text).containsExactly("paid");
+        }
+    }
+
     /** Their reply subjects have the gateway's prefix. One of the leaders is the server at which the gateway ends. */
     private static void assertNewClientsBehindTheGatewayAreAnswered(ClusterClient admin, String partition) {
         for (String leader : List.of("S1", "S2", "S3")) {
