@@ -68,7 +68,7 @@ final class Handovers {
     /** For the publishes behind an echo: accounts use other connections, and leaf nodes are further away. */
     private static final Duration LATE_MARGIN = Duration.ofMillis(500);
 
-    /** How long a request waits so that publishes without a reply subject stay in order. Below the two seconds of the Java client. */
+    /** How long a handover waits for publishes in flight. Below the time for which a successor makes requests wait for its predecessor. */
     private static final Duration ORDER_DELAY = Duration.ofSeconds(1);
 
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
@@ -85,6 +85,7 @@ final class Handovers {
     private final Semaphore digests = new Semaphore(DIGESTS_MAX);
     private final Map<StreamKey, Leader> holding = new LinkedHashMap<>();
     private final SharedWait drain;
+    private final PublishDrain publishes;
     private final SharedWait publishDrain;
     private final SharedWait lateDrain;
     private final Set<PublishHandover> unended = new LinkedHashSet<>();
@@ -99,7 +100,8 @@ final class Handovers {
         this.successors = new Successors(cluster, streamOwners, elections, calls);
         RequestDrain requests = new RequestDrain(cluster);
         this.drain = new SharedWait(cluster.control(), requests::await);
-        this.publishDrain = new SharedWait(cluster.control(), () -> new PublishDrain(cluster).await(elections));
+        this.publishes = new PublishDrain(cluster, elections);
+        this.publishDrain = new SharedWait(cluster.control(), publishes::await);
         this.lateDrain = new SharedWait(
                 cluster.control(),
                 () -> requests.awaitAll(elections, SLOW_TIMEOUT.dividedBy(2))
@@ -109,14 +111,14 @@ final class Handovers {
     void start() {
         cluster.hosting().coordinateHandoversBy(StreamCoordinator::new);
         cluster.answer(SUCCEED, this::giveWayTo);
-        new PublishDrain(cluster).start();
+        publishes.start();
         successors.start();
     }
 
     private void hold(Leader stopped) {
         Leader earlier = holding.put(stopped.start.stream(), stopped);
         if (earlier != null && earlier.start.created().equals(stopped.start.created())) {
-            giveWay(earlier, stopped.start);
+            giveWay(earlier, stopped.start, cluster.clusterClock().nanoTime());
         } else if (earlier != null) {
             earlier.handover.end();
         }
@@ -175,6 +177,7 @@ final class Handovers {
 
     /** A leader that was paused may hear from its successor before it knows that it is deposed, and one that has led briefly before it has inherited. */
     private CompletableFuture<Boolean> giveWayTo(Start successor) {
+        long asked = cluster.clusterClock().nanoTime();
         Start own = successors.running(successor.stream());
         Start deposed = own != null && successor.mayFollow(own) ? own : null;
         return cluster.attempts()
@@ -185,7 +188,7 @@ final class Handovers {
                         return CompletableFuture.completedFuture(false);
                     }
                     holding.remove(successor.stream());
-                    return giveWay(stopped, successor);
+                    return giveWay(stopped, successor, asked);
                 });
     }
 
@@ -195,14 +198,18 @@ final class Handovers {
                 && (stopped == null || !successor.mayFollow(stopped.start) || !successors.isInheriting(stopped.start));
     }
 
-    /** Completes when the successor may store its own publishes. */
-    private CompletableFuture<Boolean> giveWay(Leader stopped, Start successor) {
+    /**
+     * Completes when the successor may store its own publishes.
+     *
+     * @param askedNanos when the successor began to wait, so that the waits of consecutive handovers do not add up
+     */
+    private CompletableFuture<Boolean> giveWay(Leader stopped, Start successor, long askedNanos) {
         handingOver++;
         unended.add(stopped.handover);
         long since = cluster.clusterClock().nanoTime();
         CompletableFuture<Boolean> takesLate = sendLate(stopped, successor, false, new byte[0]);
         CompletableFuture<Boolean> handedOver = haveMarked(stopped, successor)
-                .thenCompose(areMarked -> awaitUnmarked(stopped.handover, since))
+                .thenCompose(areMarked -> awaitUnmarked(stopped.handover, askedNanos))
                 .thenCompose(drained -> takesLate)
                 .thenCompose(isAnnounced -> handOver(stopped, successor, isAnnounced))
                 .exceptionally(failure -> false);
@@ -236,14 +243,16 @@ final class Handovers {
                 .exceptionally(failure -> false);
     }
 
-    /** One that arrives after this is stored behind later ones, or not at all if it has a reply subject, whose publisher retries. */
-    private CompletableFuture<Void> awaitUnmarked(PublishHandover handover, long sinceNanos) {
+    /**
+     * Waits for the publishes that were sent to this leader alone, because those that come later are stored out of order. It does not wait for
+     * a server that has stalled: a crash would lose what is held meanwhile. Publishers that wait for replies keep their order themselves.
+     */
+    private CompletableFuture<Void> awaitUnmarked(PublishHandover handover, long askedNanos) {
         CompletableFuture<Void> arrived = publishDrain.next();
-        BooleanSupplier isUrgent = () -> handover.isAwaited()
-                && (!handover.expectsLate()
-                        || cluster.clusterClock()
-                                .hasPassed(cluster.clusterClock().scaled(ORDER_DELAY), sinceNanos));
-        return drain.next().thenCompose(echoed -> cluster.attempts().awaitEnd(TIMEOUT, arrived, isUrgent));
+        BooleanSupplier isOver = () -> (handover.isAwaited() && !handover.expectsLate())
+                || cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(ORDER_DELAY), askedNanos)
+                || publishes.isStalled();
+        return drain.next().thenCompose(echoed -> cluster.attempts().awaitEnd(ORDER_DELAY, arrived, isOver));
     }
 
     private String clusterOf(String server) {

@@ -5,12 +5,13 @@ import dev.natsbroker.broker.jetstream.peer.LinkRoundTrips;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Waits for the publishes that the servers of this cluster have routed before they learned of a successor. Unlike a {@link RequestDrain}, it
  * follows them through the event loops and the routes of their accounts, so it holds however busy those are. Used on the control lane.
  */
-record PublishDrain(ClusterContext cluster) {
+record PublishDrain(ClusterContext cluster, Elections elections) {
     private static final Call<Boolean, Boolean> FLUSH = new Call<>("flush-routes", Boolean.class, Boolean.class);
 
     void start() {
@@ -22,23 +23,32 @@ record PublishDrain(ClusterContext cluster) {
     }
 
     /** After the first round every server knows the successor, and after the second, what it has sent before is here. Never fails. */
-    CompletableFuture<Void> await(Elections elections) {
-        return flushAll(elections)
-                .thenCompose(known -> flushAll(elections))
+    CompletableFuture<Void> await() {
+        return flushAll()
+                .thenCompose(known -> flushAll())
                 .thenCompose(arrived -> cluster.onControl(links().finishReads()));
     }
 
-    private CompletableFuture<Boolean> flushAll(Elections elections) {
-        Set<String> routed = cluster.parts().topology().get().storing();
+    /** Whether one of the servers that it waits for has missed heartbeats. */
+    boolean isStalled() {
+        return servers().anyMatch(elections::isSilent);
+    }
+
+    private CompletableFuture<Boolean> flushAll() {
         return Retries.gather(
                 true,
-                elections.reachable().stream()
-                        .filter(server -> server.equals(cluster.self()) || routed.contains(server))
+                servers()
                         .map(server -> cluster.attempts()
                                 .awaitEnd(
                                         HandoverCalls.TIMEOUT,
                                         cluster.ask(server, FLUSH, true),
                                         () -> elections.isGone(server))));
+    }
+
+    private Stream<String> servers() {
+        Set<String> routed = cluster.parts().topology().get().storing();
+        return elections.reachable().stream()
+                .filter(server -> server.equals(cluster.self()) || routed.contains(server));
     }
 
     private LinkRoundTrips links() {

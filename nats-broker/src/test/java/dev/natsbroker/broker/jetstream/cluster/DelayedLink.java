@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +22,7 @@ final class DelayedLink implements AutoCloseable {
     private final ExecutorService readers = Executors.newCachedThreadPool();
     private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
     private volatile long delayNanos;
+    private volatile String mark = "";
 
     DelayedLink(int target) throws IOException {
         readers.execute(() -> serve(target));
@@ -33,6 +35,12 @@ final class DelayedLink implements AutoCloseable {
     /** It must not shrink, or later bytes would overtake earlier ones. */
     void roundTrip(Duration roundTrip) {
         delayNanos = roundTrip.toNanos() / 2;
+    }
+
+    /** Delays only the connections that carry {@code text} from now on, as if they were busy. */
+    void roundTripOf(String text, Duration roundTrip) {
+        mark = text;
+        roundTrip(roundTrip);
     }
 
     private void serve(int target) {
@@ -52,11 +60,14 @@ final class DelayedLink implements AutoCloseable {
 
     private void copy(Socket from, Socket to) {
         byte[] buffer = new byte[1 << 16];
+        boolean isMarked = false;
         try (to) {
             to.setTcpNoDelay(true);
             for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
                 byte[] bytes = Arrays.copyOf(buffer, count);
-                writer.schedule(() -> write(to, bytes), delayNanos, TimeUnit.NANOSECONDS);
+                long delay = delayNanos;
+                isMarked |= delay > 0 && new String(bytes, StandardCharsets.ISO_8859_1).contains(mark);
+                writer.schedule(() -> write(to, bytes), isMarked ? delay : 0, TimeUnit.NANOSECONDS);
             }
         } catch (IOException | RejectedExecutionException closed) {
             // a server has stopped, or the test has ended

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client of the server FAR publishes without a reply subject. That server has a slow line to the old leader, and a fast one to the next. */
+/** A client of the server FAR publishes without a reply subject. Its route to the old leader is slow, and all other routes are fast. */
 @Tag("full")
 class StepDownOrderTest {
     private static final Duration INTERVAL = Duration.ofMillis(5);
@@ -40,7 +40,7 @@ class StepDownOrderTest {
                 admin.makeLeader("s", "OLD");
                 ClusterClient client = cluster.connect("FAR");
                 client.publish("s", 1, 1);
-                link.roundTrip(Duration.ofSeconds(2));
+                link.roundTripOf(" s.x ", Duration.ofMillis(600));
 
                 CompletableFuture<Void> stepDown =
                         CompletableFuture.runAsync(() -> admin.makeLeader("s", "NEXT"), Thread::startVirtualThread);

@@ -247,6 +247,25 @@ class PublishHandoverTest {
     }
 
     @Test
+    void shouldNotHoldPublishesBackForAServerThatHasStalled() {
+        List<SimulatedServer> others = world.servers.values().stream()
+                .filter(server -> server != leader)
+                .toList();
+        SimulatedServer next = others.get(0);
+        others.get(1).pause(Duration.ofSeconds(6).toNanos());
+        world.runFor(Duration.ofSeconds(1));
+        client.order("STREAM.LEADER.STEPDOWN.s", "{'placement':{'preferred':'" + next.name + "'}}");
+        while (!next.listensTo("s") && published < 300) {
+            client.publish("s", "", Integer.toString(++published));
+            world.runFor(INTERVAL);
+        }
+
+        world.runFor(Duration.ofMillis(500));
+
+        assertThat(client.sequencesAt(next.name, "s")).hasSize(published);
+    }
+
+    @Test
     void shouldNotCollectPublishesForASuccessorThatCouldNotAsk() {
         world.runFor(Duration.ofSeconds(1));
         world.cutOff.add(leader.name);
